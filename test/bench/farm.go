@@ -15,9 +15,9 @@ import (
 	"github.com/smeshery/smeshery/pkg/wire"
 )
 
-// firstMeasuredEpoch is the first epoch in which identities do all their duties. They register in epoch 0, and publish
-// their first ATXs in epoch 1.
-const firstMeasuredEpoch wire.EpochID = 2
+// measuredEpoch is the first epoch in which identities do all their duties. They register in epoch 0, and publish their
+// first ATXs in epoch 1.
+const measuredEpoch wire.EpochID = 2
 
 // FarmOptions describe a run of Farm.
 type FarmOptions struct {
@@ -28,7 +28,7 @@ type FarmOptions struct {
 	// Replicas has the numbers of replicas of activation with which Smeshery runs each farm. Without any, the node is
 	// one process.
 	Replicas []int
-	// Layer is the duration of a layer. Zero selects one that suffices for two cores.
+	// Layer is the duration of a layer.
 	Layer time.Duration
 	// Retain leaves the temporary directory of the nodes.
 	Retain bool
@@ -46,14 +46,10 @@ type farmSetup struct {
 	layer    time.Duration
 }
 
-// setups returns all that are to be measured, those of one size in a row. go-spacemesh is the first of them, so that a
-// size that is too large for it shows before Smeshery has run for an hour.
+// setups returns all that are to be measured, those of one size in a row.
 func (o *FarmOptions) setups() (all []farmSetup) {
 	for _, identities := range o.Identities {
 		ours := farmSetup{program: smeshery, identities: identities, layer: o.Layer}
-		if o.Layer == 0 {
-			ours.layer = ours.shortestLayer()
-		}
 		if o.GoSpacemesh != "" {
 			theirs := ours
 			theirs.program = goSpacemesh
@@ -71,8 +67,9 @@ func (o *FarmOptions) setups() (all []farmSetup) {
 	return all
 }
 
-// Farm lets nodes run identities through whole epochs, one node at a time. It returns the tables of those that have
-// finished. A node fails unless it publishes all ATXs, and all its identities earn in each epoch.
+// Farm lets nodes run identities through whole epochs. They run side by side, so that they share the noise of the
+// machine. It returns the tables of those that have finished. A node fails unless it publishes all ATXs, and all its
+// identities earn.
 func Farm(ctx context.Context, o FarmOptions) (tables string, err error) {
 	if err := hostos.RequireLinux("the benchmark"); err != nil {
 		return "", err
@@ -88,21 +85,31 @@ func Farm(ctx context.Context, o FarmOptions) (tables string, err error) {
 		return "", err
 	}
 	o.Progress("the nodes and their logs are in %s", dir)
-	var results []farmResult
-	var failures []error
-	for i, setup := range o.setups() {
-		t := &trial{FarmOptions: &o, farmSetup: setup, dir: filepath.Join(dir, fmt.Sprint(i+1))}
-		result, err := t.run(ctx)
+	results, err := o.runTrials(ctx, dir)
+	return farmTables(results), err
+}
+
+// runTrials starts one trial after the other, so that their PoETs take turns, and their hubs choose different ports.
+func (o *FarmOptions) runTrials(ctx context.Context, dir string) (finished []farmResult, _ error) {
+	setups := o.setups()
+	results, failures := make([]farmResult, len(setups)), make([]error, len(setups))
+	var trials actor.Group
+	for i, setup := range setups {
+		t := &trial{FarmOptions: o, farmSetup: setup, dir: filepath.Join(dir, fmt.Sprint(i+1))}
+		hubRuns := make(chan struct{})
+		trials.Spawn(func() { results[i], failures[i] = t.run(ctx, hubRuns) })
+		<-hubRuns
+		_ = actor.Sleep(ctx, 3*setup.poetRound()) // the trials check ctx
+	}
+	trials.Join()
+	for i, err := range failures {
 		if err == nil {
-			results = append(results, result)
+			finished = append(finished, results[i])
 		} else {
-			failures = append(failures, fmt.Errorf("%s: %w", setup, err))
-		}
-		if ctx.Err() != nil {
-			break
+			failures[i] = fmt.Errorf("%s: %w", setups[i], err)
 		}
 	}
-	return farmTables(results), errors.Join(failures...)
+	return finished, errors.Join(failures...)
 }
 
 // trial is one node with its farm, in a network of its own.
@@ -119,6 +126,9 @@ type trial struct {
 	// prover has the PoST data. activations are the processes that have the keys, if Smeshery runs the farm.
 	prover      *program
 	activations []*program
+	// programs has all processes that spawn has started, and postgresPID is the server of a split node.
+	programs    []*program
+	postgresPID int
 	// stops end what was started, in the order of the starts.
 	stops []func()
 	// fail ends the trial.
@@ -127,7 +137,8 @@ type trial struct {
 
 func (t *trial) in(names ...string) string { return filepath.Join(t.dir, filepath.Join(names...)) }
 
-func (t *trial) run(ctx context.Context) (_ farmResult, err error) {
+// run closes hubRuns when the network has started, or has failed to.
+func (t *trial) run(ctx context.Context, hubRuns chan<- struct{}) (_ farmResult, err error) {
 	t.Progress("%s: starting, with layers of %s", t.farmSetup, t.layer)
 	ctx, t.fail = context.WithCancelCause(ctx)
 	defer func() {
@@ -136,16 +147,21 @@ func (t *trial) run(ctx context.Context) (_ farmResult, err error) {
 		}
 		t.stop()
 	}()
-	for _, step := range []func(context.Context) error{t.startHub, t.createFarm, t.startNode} {
-		if err := step(ctx); err != nil {
-			return farmResult{}, err
+	err = t.startHub(ctx)
+	close(hubRuns)
+	for _, step := range []func(context.Context) error{t.createFarm, t.startNode} {
+		if err == nil {
+			err = step(ctx)
 		}
 	}
-	epochs, err := t.measureEpochs(ctx)
 	if err != nil {
 		return farmResult{}, err
 	}
-	return farmResult{t.farmSetup, epochs}, t.checkDuties(ctx)
+	result, err := t.measure(ctx)
+	if err != nil {
+		return farmResult{}, err
+	}
+	return result, t.checkDuties(ctx)
 }
 
 func (t *trial) stop() {

@@ -12,12 +12,11 @@ import (
 	"github.com/smeshery/smeshery/pkg/wire"
 )
 
-// checkDuties asks the hub whether the farm has done all its work in the measured epochs. Otherwise its costs would
+// checkDuties asks the hub whether the farm has done all its work in the measured layers. Otherwise its costs would
 // mean nothing.
 func (t *trial) checkDuties(ctx context.Context) error {
 	hub := t.hub.Members()[0]
-	const end = firstMeasuredEpoch + repeats
-	last := t.params.FirstLayer(end) - 1
+	last := t.params.FirstLayer(measuredEpoch+1) - 1
 	waiting, cancel := context.WithTimeout(ctx, 3*t.layer)
 	defer cancel()
 	err := testnet.Await(waiting, func() error {
@@ -30,11 +29,8 @@ func (t *trial) checkDuties(ctx context.Context) error {
 	if err := errors.Join(err, errDial); err != nil {
 		return err
 	}
-	var failures []error
-	for epoch := firstMeasuredEpoch; epoch < end; epoch++ {
-		failures = append(failures, t.checkATXs(ctx, conn, epoch), t.checkRewards(ctx, conn, epoch))
-	}
-	return errors.Join(failures...)
+	return errors.Join(t.checkATXs(ctx, conn, measuredEpoch), t.checkRewards(ctx, conn, measuredEpoch),
+		t.checkATXs(ctx, conn, measuredEpoch+1))
 }
 
 // checkATXs fails unless each identity has published an ATX in an epoch.

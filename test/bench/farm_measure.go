@@ -13,22 +13,16 @@ import (
 
 // farmTimes are CPU times of a farm.
 type farmTimes struct {
-	// node is the time of all processes but the prover. It includes the next two.
-	node time.Duration
-	// postgres is the time of the node's database, and verifying the time in which the node verified PoST proofs.
-	postgres, verifying time.Duration
-	prover              time.Duration
-	// activations has the time of each process that has the service activation, without its verifying.
+	// node is the time of all processes but the prover. It includes postgres.
+	node, postgres time.Duration
+	prover         time.Duration
+	// activations has the time of each process that has the service activation.
 	activations []time.Duration
 }
 
-// withoutProofs returns the node's CPU time for everything but PoST proofs.
-func (t *farmTimes) withoutProofs() time.Duration { return t.node - t.verifying }
-
 func (t *farmTimes) since(earlier farmTimes) farmTimes {
 	used := farmTimes{
-		node: t.node - earlier.node, postgres: t.postgres - earlier.postgres,
-		verifying: t.verifying - earlier.verifying, prover: t.prover - earlier.prover,
+		node: t.node - earlier.node, postgres: t.postgres - earlier.postgres, prover: t.prover - earlier.prover,
 	}
 	for i := range t.activations {
 		used.activations = append(used.activations, t.activations[i]-earlier.activations[i])
@@ -39,55 +33,38 @@ func (t *farmTimes) since(earlier farmTimes) farmTimes {
 // farmMemory is the memory of a farm in bytes. The node's part has all processes but the prover.
 type farmMemory struct{ node, prover float64 }
 
-// epochCost is what a farm has used in an epoch.
-type epochCost struct {
-	farmTimes
-	// quietestLayer is the least time of the node in one layer, without verifying. Nearly all layers of a real epoch
-	// are like that, because they have no work for ATXs.
-	quietestLayer time.Duration
+// cycleLayers is the number of layers in which identities register, prove and publish: the last one of an epoch, and
+// the first one of the next.
+const cycleLayers = 2
+
+// farmResult is what a farm has used.
+type farmResult struct {
+	farmSetup
+	// quiet is a layer without work for ATXs, as nearly all layers of a real epoch are. cycle has the cycleLayers.
+	quiet, cycle farmTimes
 	// memory has the peaks.
 	memory farmMemory
 }
 
-// measureEpochs returns the costs of the epochs of which the result is the median.
-func (t *trial) measureEpochs(ctx context.Context) (epochs []epochCost, _ error) {
-	if err := t.awaitLayer(ctx, t.params.FirstLayer(firstMeasuredEpoch)); err != nil {
-		return nil, err
+// measure returns when the first layer after measuredEpoch has ended.
+func (t *trial) measure(ctx context.Context) (farmResult, error) {
+	result := farmResult{farmSetup: t.farmSetup}
+	quietLayer := t.params.FirstLayer(measuredEpoch) + 1
+	err := t.awaitLayer(ctx, quietLayer)
+	if err == nil {
+		result.quiet, err = t.measureUntil(ctx, quietLayer+1, &result.memory)
 	}
-	for epoch := firstMeasuredEpoch; epoch < firstMeasuredEpoch+repeats; epoch++ {
-		cost, err := t.measureEpoch(ctx, epoch)
-		if err != nil {
-			return nil, err
-		}
-		t.Progress("%s: epoch %d: %s", t.farmSetup, epoch, &cost)
-		epochs = append(epochs, cost)
+	if err == nil {
+		result.cycle, err = t.measureUntil(ctx, quietLayer+1+cycleLayers, &result.memory)
 	}
-	return epochs, nil
+	return result, err
 }
 
-// measureEpoch is called when an epoch begins, and returns when it ends.
-func (t *trial) measureEpoch(ctx context.Context, epoch wire.EpochID) (cost epochCost, _ error) {
-	atStart := t.readTimes(ctx)
-	last := atStart
-	var layers []time.Duration
-	for layer := t.params.FirstLayer(epoch); layer < t.params.FirstLayer(epoch+1); layer++ {
-		if err := t.sampleMemoryUntil(ctx, layer+1, &cost.memory); err != nil {
-			return cost, err
-		}
-		now := t.readTimes(ctx)
-		layers = append(layers, now.withoutProofs()-last.withoutProofs())
-		last = now
-	}
-	cost.farmTimes = last.since(atStart)
-	cost.quietestLayer = slices.Min(layers)
-	return cost, nil
-}
-
-// sampleMemoryUntil raises the peaks of the memory until a layer begins.
-func (t *trial) sampleMemoryUntil(ctx context.Context, layer wire.LayerID, peak *farmMemory) error {
-	const samplesInLayer = 2
-	end := t.params.Clock().Start(layer)
-	for time.Now().Before(end) {
+// measureUntil returns the times until a layer begins, and raises the peaks of the memory.
+func (t *trial) measureUntil(ctx context.Context, layer wire.LayerID, peak *farmMemory) (farmTimes, error) {
+	const samplesInLayer = 20
+	atStart := t.readTimes()
+	for end := t.params.Clock().Start(layer); time.Now().Before(end); {
 		var node float64
 		for _, p := range t.nodeProcesses() {
 			node += pss(p.PID)
@@ -95,23 +72,31 @@ func (t *trial) sampleMemoryUntil(ctx context.Context, layer wire.LayerID, peak 
 		peak.node = max(peak.node, node)
 		peak.prover = max(peak.prover, pss(t.prover.PID()))
 		if err := actor.Sleep(ctx, min(t.layer/samplesInLayer, time.Until(end))); err != nil {
-			return err
+			return farmTimes{}, err
 		}
 	}
-	return nil
+	atEnd := t.readTimes()
+	used := atEnd.since(atStart)
+	t.Progress("%s: until layer %d, the node has used %s, of which Postgres %s, and the prover %s", t.farmSetup, layer,
+		durationText(used.node), durationText(used.postgres), durationText(used.prover))
+	return used, nil
 }
 
-// nodeProcesses returns all that this process has started, except for the hub and the prover.
-func (t *trial) nodeProcesses() []procfs.ProcStat {
-	others := timesOf(slices.Concat(family(t.hub.Members()[0].Process.PID()), family(t.prover.PID())))
-	return slices.DeleteFunc(children(), func(p procfs.ProcStat) bool {
-		_, isOther := others[p.PID]
-		return isOther
-	})
+// nodeProcesses returns all processes of the trial, except for the hub and the prover.
+func (t *trial) nodeProcesses() (all []procfs.ProcStat) {
+	for _, p := range t.programs {
+		if p != t.prover && p.PID() != 0 {
+			all = append(all, family(p.PID())...)
+		}
+	}
+	if t.postgresPID != 0 {
+		return slices.Concat(all, family(t.postgresPID))
+	}
+	return all
 }
 
 // readTimes returns the CPU times since the start.
-func (t *trial) readTimes(ctx context.Context) farmTimes {
+func (t *trial) readTimes() farmTimes {
 	processes := t.nodeProcesses()
 	byProcess := timesOf(processes)
 	times := farmTimes{node: byProcess.sum(), prover: timesOf(family(t.prover.PID())).sum()}
@@ -121,9 +106,7 @@ func (t *trial) readTimes(ctx context.Context) farmTimes {
 		}
 	}
 	for _, p := range t.activations {
-		verifying := seconds(p.metrics(ctx).sum("activation_verify_seconds_total", `kind="post"`))
-		times.verifying += verifying
-		times.activations = append(times.activations, byProcess[p.PID()]-verifying)
+		times.activations = append(times.activations, byProcess[p.PID()])
 	}
 	return times
 }

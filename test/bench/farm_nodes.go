@@ -84,6 +84,7 @@ func (t *trial) storeNewKeys(ctx context.Context, home string) error {
 func (t *trial) spawn(ctx context.Context, name, path string, args ...string) *program {
 	p := startProgram(ctx, name, path, t.in("logs"), t.fail, args)
 	t.stops = append(t.stops, p.stop)
+	t.programs = append(t.programs, p)
 	return p
 }
 
@@ -227,6 +228,7 @@ func (t *trial) startPostgres(ctx context.Context, all settings) error {
 		return err
 	}
 	t.stops = append(t.stops, func() { server.Stop(ctx) })
+	t.postgresPID = server.PID()
 	url := server.URL(server.Database())
 	if _, err := t.command(ctx, "node", "migrate", "--database", url); err != nil {
 		return err

@@ -3,40 +3,31 @@ package bench
 import (
 	"time"
 
-	"github.com/smeshery/smeshery/internal/post/randomx"
 	"github.com/smeshery/smeshery/pkg/network"
 )
 
 const (
-	farmLayersPerEpoch = 8
+	// farmLayersPerEpoch has a layer for the ATXs, a quiet one, and one for the registrations.
+	farmLayersPerEpoch = 3
 	// farmUnits is the size of each identity's PoST data.
 	farmUnits = 2
 	// farmNonces is the number of nonces in a pass. It is the smallest, and fastnet's.
 	farmNonces = 16
-	// datasetIdentities is the size of a farm from which on RandomX's dataset saves more time than it takes to build.
+	// datasetIdentities is the size of a farm from which on RandomX's dataset saves its prover more time than it takes
+	// to build.
 	datasetIdentities = 1000
-
-	verifyingFlags = "smeshing.smeshing-verifying-opts.smeshing-opts-verifying-powflags"
 )
 
-// shortestLayer returns a duration of layers in which two cores do the work of a farm, with either program.
-func (s farmSetup) shortestLayer() time.Duration {
-	const withoutIdentities = 6 * time.Second
-	eachIdentity := 25 * time.Millisecond
-	if s.usesDataset() {
-		eachIdentity = 9 * time.Millisecond
-	}
-	return withoutIdentities + (time.Duration(s.identities) * eachIdentity).Truncate(time.Second)
-}
+// poetRound returns for how long the PoET works in each epoch. It needs a core for that time.
+func (s farmSetup) poetRound() time.Duration { return min(s.layer/3, 10*time.Second) }
 
-// preparation returns the time before the genesis that a farm needs for its data, the datasets and its initial proofs.
+// preparation returns the time before the genesis that a farm needs for its data, a dataset and its initial proofs.
 // The rest of that work is done in the first half of epoch 0.
 func (s farmSetup) preparation() time.Duration {
-	const eachIdentity, eachDataset = 50 * time.Millisecond, 40 * time.Second
+	const eachIdentity, dataset = 50 * time.Millisecond, 40 * time.Second
 	needed := time.Duration(s.identities) * eachIdentity
 	if s.usesDataset() {
-		datasets := 1 + max(s.replicas, 1) // for the prover, and for each process of activation
-		needed += time.Duration(datasets) * eachDataset
+		needed += dataset
 	}
 	return max(needed-s.epoch()/2, 0)
 }
@@ -45,8 +36,9 @@ func (s farmSetup) epoch() time.Duration { return farmLayersPerEpoch * s.layer }
 
 func (s farmSetup) usesDataset() bool { return s.identities >= datasetIdentities }
 
-// networkSettings returns the settings for all nodes. They have mainnet's committees, and like mainnet no beacon
-// protocol. Nearly the whole epoch is the cycle gap, so that the PoET leaves the cores to the farm.
+// networkSettings returns the settings for all nodes. They have mainnet's committees, with five-minute layers its
+// rounds of hare, and like mainnet no beacon protocol. Nearly the whole epoch is the cycle gap, so that the PoET leaves
+// the cores to the farms.
 func (s farmSetup) networkSettings() settings {
 	mainnet := network.Mainnet()
 	epoch := s.epoch()
@@ -59,27 +51,27 @@ func (s farmSetup) networkSettings() settings {
 
 		"hare3.committee":             mainnet.Hare3.Upgrade.Size,
 		"hare3.leaders":               mainnet.Hare3.Leaders,
-		"hare3.preround-delay":        s.layer / 4,
-		"hare3.round-duration":        s.layer / 15,
+		"hare3.preround-delay":        max(s.layer/12, min(s.layer/4, 4*time.Second)),
+		"hare3.round-duration":        max(s.layer/25, min(s.layer/15, time.Second)),
 		"certificate.committee-size":  mainnet.Certificate.CommitteeSize,
 		"beacon.beacon-rounds-number": 0,
 
-		"poet.phase-shift":          epoch * 15 / 16,
-		"poet.cycle-gap":            epoch * 7 / 8,
-		"poet.grace-period":         epoch * 5 / 16,
-		"poet.poet-request-timeout": epoch / 2,
+		"poet.phase-shift":          epoch - s.poetRound()/2,
+		"poet.cycle-gap":            epoch - s.poetRound(),
+		"poet.grace-period":         s.layer * 4 / 5,
+		"poet.poet-request-timeout": s.layer / 2,
 
 		"active-set-preparation.window":         s.layer / 2,
 		"active-set-preparation.retry-interval": s.layer / 10,
 
 		// As on mainnet, these happen at most once in a layer, or a few times in an epoch.
-		"syncer.interval":                             s.layer / 2,
+		"syncer.interval":                             min(s.layer/2, time.Minute),
 		"syncer.gossipduration":                       time.Second,
 		"syncer.disable-mesh-agreement":               true,
 		"syncer.atx-sync.epoch-info-request-interval": epoch,
 		"syncer.malfeasance-sync.id-request-interval": epoch,
 		"main.regossip-atx-interval":                  "0s",
-		"fetch.request-timeout":                       s.layer,
+		"fetch.request-timeout":                       min(s.layer, 25*time.Second),
 
 		verifyingDisabled: true, // this is for the hub; each program of a farm sets it again
 	}
@@ -94,13 +86,8 @@ func (s farmSetup) hubSettings() settings {
 
 // smesherySettings returns what differs from Smeshery's defaults. It verifies its proofs, whatever its settings.
 func (s farmSetup) smesherySettings() settings {
-	// Any flags without the dataset keep the node from building it in the middle of a measurement.
-	flags := randomx.FlagJIT
-	if s.usesDataset() {
-		flags = randomx.FlagFullMem
-	}
 	return settings{
-		verifyingDisabled: false, verifyingFlags: flags,
+		verifyingDisabled:         false,
 		"smeshing.smeshing-start": true,
 		"smeshery.disks":          []string{"none"}, "smeshery.post-init-keys": []string{"none"},
 		"smeshery.console-listener": "", "main.pprof-server": true,
@@ -108,9 +95,9 @@ func (s farmSetup) smesherySettings() settings {
 	}
 }
 
-// goSpacemeshSettings returns the cheapest settings of go-spacemesh: it verifies no proofs, and logs only warnings.
+// goSpacemeshSettings returns the cheapest settings with which go-spacemesh verifies proofs. It logs only warnings.
 func goSpacemeshSettings() settings {
-	all := settings{verifyingDisabled: true, "p2p.p2p-reachability": "public"}
+	all := settings{verifyingDisabled: false, "p2p.p2p-reachability": "public"}
 	for _, module := range []string{
 		"app", "atxBuilder", "atxHandler", "beacon", "blockCert", "blockGenerator", "blockHandler", "bootstrap",
 		"cachedDb", "clock", "conState", "executor", "fetcher", "grpc", "hare", "hareOracle", "malfeasance", "mesh",

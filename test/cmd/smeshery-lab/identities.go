@@ -4,16 +4,18 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+	"time"
 
 	"github.com/spf13/cobra"
 
 	"github.com/smeshery/smeshery/test/bench"
 )
 
-const identitiesText = `Lets a node run many identities through three epochs, with registrations, proofs of
-tiny PoST data, ATXs, proposals and votes. With --go-spacemesh, that program then runs the same
-identities. Prints tables in Markdown with the CPU time and the memory of all processes. Fails unless
-each identity has published an ATX and has earned in each epoch.`
+const identitiesText = `Lets nodes run many identities through ten layers, with registrations, proofs of
+tiny PoST data, ATXs, proposals and votes. There is a network for each number of identities, and with
+--go-spacemesh another one for that program. All run side by side. Prints tables in Markdown with the
+CPU time and the memory of all processes. Fails unless each identity has published its ATXs and has
+earned.`
 
 func identitiesCommand(program *string) *cobra.Command {
 	c := &cobra.Command{
@@ -22,15 +24,18 @@ func identitiesCommand(program *string) *cobra.Command {
 	}
 	o := bench.FarmOptions{Progress: progress()}
 	goSpacemesh := goSpacemeshFlag(c)
-	c.Flags().IntSliceVar(&o.Identities, "identities", []int{1, 10, 100, 1000}, "`numbers` of identities")
+	c.Flags().IntSliceVar(&o.Identities, "identities", []int{1, 100, 1000}, "`numbers` of identities")
 	c.Flags().IntSliceVar(&o.Replicas, "replicas", nil,
 		"`numbers` of replicas of activation; by default the node is one process")
-	c.Flags().DurationVar(&o.Layer, "layer-duration", 0, "`duration` of a layer; by default it suffices for two cores")
+	c.Flags().DurationVar(&o.Layer, "layer-duration", 5*time.Minute, "`duration` of a layer")
 	c.Flags().BoolVar(&o.Retain, "retain", false, "leave the nodes and their logs in the temporary directory")
 	c.RunE = func(c *cobra.Command, _ []string) (err error) {
 		isTooSmall := func(n int) bool { return n < 1 }
 		if slices.ContainsFunc(slices.Concat(o.Identities, o.Replicas), isTooSmall) {
 			return errors.New("--identities and --replicas: expected numbers from 1 on")
+		}
+		if o.Layer < 6*time.Second {
+			return errors.New("--layer-duration: expected at least 6s")
 		}
 		if o.Program, err = executable("--smeshery", *program); err != nil {
 			return err

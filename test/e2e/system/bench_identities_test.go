@@ -13,6 +13,7 @@ import (
 // checked.
 func TestBenchIdentities_MeasuresASplitNode(t *testing.T) {
 	needs.Suite(t)
-	tables := harness.OutputOf(t, harness.Lab(t, "bench-identities", "--identities", "4", "--replicas", "2"))
+	lab := harness.Lab(t, "bench-identities", "--identities", "4", "--replicas", "2", "--layer-duration", "18s")
+	tables := harness.OutputOf(t, lab)
 	require.Contains(t, tables, "| 4 | Smeshery, 2 × activation |")
 }

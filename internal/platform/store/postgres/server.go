@@ -241,6 +241,9 @@ func (s *Server) Database() string { return s.cfg.Database }
 // SocketDir returns the directory of the server's socket.
 func (s *Server) SocketDir() string { return s.socket }
 
+// PID returns the id of the server's first process, which is the parent of all others.
+func (s *Server) PID() int { return s.pid }
+
 // Done returns a channel that is closed when the server has exited.
 func (s *Server) Done() <-chan struct{} { return s.done }
 
