@@ -124,9 +124,14 @@ func (n *Node) obstaclesOf(r running) map[string]error {
 // watchLoad has the self-check look at the queues of a service, and at its connections to Postgres.
 func watchLoad(service string, deps wiring) {
 	health.Of(deps.log).Watch(deps.bus.Backlogs)
-	if deps.db != nil {
-		health.Of(deps.log).Watch(func() []health.Finding { return checkLoad(service, deps.db.Load()) })
+	if deps.db == nil {
+		return
 	}
+	read := deps.db.PoolLoad
+	if service == contract.StateService || service == contract.ActivationService { // all see the same server
+		read = deps.db.Load
+	}
+	health.Of(deps.log).Watch(func() []health.Finding { return checkLoad(service, read()) })
 }
 
 // The limits for the share of Postgres's connections that are taken, and for the age of a transaction in seconds.

@@ -12,6 +12,8 @@ import (
 	"strings"
 	"time"
 
+	"golang.org/x/time/rate"
+
 	"github.com/smeshery/smeshery/internal/contract"
 	"github.com/smeshery/smeshery/internal/platform/actor"
 	"github.com/smeshery/smeshery/internal/platform/hostos"
@@ -25,14 +27,17 @@ import (
 func (s *Service) report(ctx context.Context, copyAddresses func() []string, requests *configurer) {
 	var r contract.ReportRequest
 	devices := s.deviceNames()
+	hardware := rate.Sometimes{Interval: time.Minute} // reading it costs more than the report
 	for !r.Stopped {
 		r.Stopped = ctx.Err() != nil
 		r.Devices = devices
 		if gpus := s.gpus.current(); gpus != nil {
 			r.Devices = append([]string{"[GPU workers]"}, devices...)
 		}
-		r.Temperatures = temperatures(os.DirFS("/sys/class/hwmon"))
-		r.LinkRate = hostos.LinkRate()
+		hardware.Do(func() {
+			r.Temperatures = temperatures(os.DirFS("/sys/class/hwmon"))
+			r.LinkRate = hostos.LinkRate()
+		})
 		r.CopyAddresses = copyAddresses()
 		r.Refusal = s.refusal()
 		mayProve := slices.Contains(s.cfg.Kinds, contract.PostProve) && len(s.disks.list()) > 0

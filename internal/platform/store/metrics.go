@@ -152,13 +152,18 @@ type Load struct {
 	AsynchronousStandbys int64
 }
 
+// PoolLoad is the part of Load that needs no query.
+func (db *DB) PoolLoad() Load {
+	pool := db.Stat()
+	return Load{PoolExhausted: db.metrics != nil && pool.AcquiredConns() >= pool.MaxConns()}
+}
+
 // Load may query the server. It is zero for a pool without Config.Registry.
-func (db *DB) Load() (load Load) {
+func (db *DB) Load() Load {
+	load := db.PoolLoad()
 	if db.metrics == nil {
 		return load
 	}
-	pool := db.Stat()
-	load.PoolExhausted = pool.AcquiredConns() >= pool.MaxConns()
 	if s := db.metrics.readServer(); s.up {
 		load.Connections = float64(s.connections) / float64(s.limit)
 		load.OldestTransaction = s.oldestTransaction
