@@ -13,7 +13,8 @@
 // Sync is a benchmark of its own, in which whole nodes of both programs sync a history of package signedhistory.
 //
 // Farm is another one, without a generated history. In each of its trials, a node of either program runs real
-// identities in a new network. A prover has their PoST data, and the hub is the only other node.
+// identities in a new network. A prover has their PoST data, and the hub is the only other node. Calls times
+// commands and pages on such a farm.
 //
 // Invariants:
 //   - No layer is played twice, and no ATX is offered twice: the plan file records both before they are sent.

@@ -44,6 +44,8 @@ type farmSetup struct {
 	// replicas is the number of processes of activation; 0 if the node is one process.
 	replicas int
 	layer    time.Duration
+	// disks is the number of directories that have the PoST data; 0 is one.
+	disks int
 }
 
 // setups returns all that are to be measured, those of one size in a row.
@@ -71,22 +73,31 @@ func (o *FarmOptions) setups() (all []farmSetup) {
 // machine. It returns the tables of those that have finished. A node fails unless it publishes all ATXs, and all its
 // identities earn.
 func Farm(ctx context.Context, o FarmOptions) (tables string, err error) {
+	err = o.inTemporaryDir(func(dir string) error {
+		results, err := o.runTrials(ctx, dir)
+		tables = farmTables(results)
+		return err
+	})
+	return tables, err
+}
+
+// inTemporaryDir calls run with a directory for the nodes.
+func (o *FarmOptions) inTemporaryDir(run func(dir string) error) (err error) {
 	if err := hostos.RequireLinux("the benchmark"); err != nil {
-		return "", err
+		return err
 	}
 	dir, err := os.MkdirTemp("", "smeshery-farm-")
 	if err != nil {
-		return "", err
+		return err
 	}
 	if !o.Retain {
 		defer func() { err = errors.Join(err, os.RemoveAll(dir)) }()
 	}
 	if err := os.Chmod(dir, 0o711); err != nil { // Postgres may run as another user
-		return "", err
+		return err
 	}
 	o.Progress("the nodes and their logs are in %s", dir)
-	results, err := o.runTrials(ctx, dir)
-	return farmTables(results), err
+	return run(dir)
 }
 
 // runTrials starts one trial after the other, so that their PoETs take turns, and their hubs choose different ports.
@@ -122,6 +133,8 @@ type trial struct {
 	hub    *testnet.Network
 	params *network.Params
 	keys   []wire.NodeID
+	// console is the address of the node's console; empty if it has none.
+	console string
 
 	// prover has the PoST data. activations are the processes that have the keys, if Smeshery runs the farm.
 	prover      *program
@@ -147,7 +160,7 @@ func (t *trial) run(ctx context.Context, hubRuns chan<- struct{}) (_ farmResult,
 		}
 		t.stop()
 	}()
-	err = t.startHub(ctx)
+	err = t.startHub(ctx, t.preparation())
 	close(hubRuns)
 	for _, step := range []func(context.Context) error{t.createFarm, t.startNode} {
 		if err == nil {
@@ -171,15 +184,15 @@ func (t *trial) stop() {
 	t.fail(errEnded)
 }
 
-// startHub creates the network, which go-spacemesh can join.
-func (t *trial) startHub(ctx context.Context) error {
+// startHub creates the network, which go-spacemesh can join. Its genesis follows after a time of preparation.
+func (t *trial) startHub(ctx context.Context, preparation time.Duration) error {
 	file := t.in("network.json")
 	if err := errors.Join(os.MkdirAll(t.dir, 0o711), writeJSON(file, t.hubSettings())); err != nil {
 		return err
 	}
 	// With only one node, the path of go-spacemesh merely selects its rules.
 	o := testnet.Options{
-		Preset: network.FastnetName, Nodes: 1, Config: file, GoSpacemesh: goSpacemesh, Preparation: t.preparation(),
+		Preset: network.FastnetName, Nodes: 1, Config: file, GoSpacemesh: goSpacemesh, Preparation: preparation,
 	}
 	plan, err := testnet.LoadPlan(ctx, t.in("hub"), o)
 	if err != nil {

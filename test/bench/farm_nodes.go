@@ -14,6 +14,7 @@ import (
 
 	"github.com/smeshery/smeshery/internal/contract"
 	"github.com/smeshery/smeshery/internal/domain/keyfile"
+	"github.com/smeshery/smeshery/internal/platform/actor"
 	"github.com/smeshery/smeshery/internal/platform/atomicfile"
 	"github.com/smeshery/smeshery/internal/platform/store"
 	"github.com/smeshery/smeshery/internal/platform/store/postgres"
@@ -21,7 +22,6 @@ import (
 	"github.com/smeshery/smeshery/internal/post/postdata"
 	"github.com/smeshery/smeshery/pkg/atx"
 	"github.com/smeshery/smeshery/pkg/signing"
-	"github.com/smeshery/smeshery/pkg/wire"
 	"github.com/smeshery/smeshery/services/activation"
 )
 
@@ -38,37 +38,44 @@ func farmKeys(count int) []keyfile.Identity {
 	return keys
 }
 
+// writers is the number of files that are written at once, so that they share their syncs.
+const writers = 32
+
 // createFarm initializes the PoST data of all identities.
 func (t *trial) createFarm(ctx context.Context) error {
-	engine := cpu.New(1)
-	for _, identity := range farmKeys(t.identities) {
-		id := identity.Key.NodeID()
-		t.keys = append(t.keys, id)
-		session, err := postdata.Open(postdata.Options{
-			Dir: postdata.At(t.dataOf(id)), NodeID: id, CommitmentATX: t.params.Genesis.GoldenATX(),
-			NumUnits: farmUnits, MaxFileSize: 1 << 20, BatchSize: 1 << 10, Engine: engine,
+	var group actor.Group
+	group.SetLimit(writers)
+	for i, identity := range farmKeys(t.identities) {
+		t.keys = append(t.keys, identity.Key.NodeID())
+		options := postdata.Options{
+			Dir: postdata.At(t.dataOf(i)), NodeID: t.keys[i], CommitmentATX: t.params.Genesis.GoldenATX(),
+			NumUnits: farmUnits, MaxFileSize: 1 << 20, BatchSize: 1 << 10, Engine: cpu.New(1),
 			Params: atx.PostParams(t.params),
+		}
+		group.Go(func() error {
+			session, err := postdata.Open(options)
+			if err != nil {
+				return err
+			}
+			return session.Run(ctx)
 		})
-		if err != nil {
-			return err
-		}
-		if err := session.Run(ctx); err != nil {
-			return err
-		}
 	}
-	return nil
+	return group.Wait()
 }
 
-func (t *trial) dataOf(id wire.NodeID) string { return t.in(diskDir, fmt.Sprintf("%x", id[:])) }
+// dataOf returns the directory of the identity at an index of t.keys.
+func (t *trial) dataOf(i int) string { return filepath.Join(t.diskOf(i), t.keys[i].String()) }
+
+func (t *trial) diskOf(i int) string { return t.in(fmt.Sprint(diskDir, i%max(t.disks, 1))) }
 
 // storeKeys writes the keys to a data directory. Both programs have them in the same place.
 func (t *trial) storeKeys(home string) error {
+	var group actor.Group
+	group.SetLimit(writers)
 	for _, identity := range farmKeys(t.identities) {
-		if err := keyfile.Store(filepath.Join(home, keyfile.Dir), identity); err != nil {
-			return err
-		}
+		group.Go(func() error { return keyfile.Store(filepath.Join(home, keyfile.Dir), identity) })
 	}
-	return nil
+	return group.Wait()
 }
 
 // storeNewKeys also records that the keys have never signed, as Smeshery does for the keys that it generates.
@@ -154,21 +161,21 @@ func (t *trial) startGoSpacemesh(ctx context.Context) error {
 	}
 	args := []string{"run", "post-service", "--address", "http://" + listener, "--nonces", fmt.Sprint(farmNonces)}
 	args = append(args, strings.Fields(flags)...)
-	for _, id := range t.keys {
-		args = append(args, "--dir", t.dataOf(id))
+	for i := range t.keys {
+		args = append(args, "--dir", t.dataOf(i))
 	}
 	t.prover = t.spawn(ctx, "prover", t.Program, args...)
 	return nil
 }
 
-// command returns the output of a command of smeshery.
+// command returns the output of a command of smeshery, also if that fails.
 func (t *trial) command(ctx context.Context, args ...string) (string, error) {
 	var stderr strings.Builder
 	command := exec.CommandContext(ctx, t.Program, args...)
 	command.Stderr = &stderr
 	out, err := command.Output()
 	if err != nil {
-		return "", fmt.Errorf("smeshery %s: %w: %s", strings.Join(args, " "), err, stderr.String())
+		return string(out), fmt.Errorf("smeshery %s: %w: %s", strings.Join(args, " "), err, stderr.String())
 	}
 	return string(out), nil
 }
@@ -176,7 +183,8 @@ func (t *trial) command(ctx context.Context, args ...string) (string, error) {
 // startWhole starts Smeshery as one process with its private Postgres, and a storage worker.
 func (t *trial) startWhole(ctx context.Context) error {
 	home := t.in(nodeDir)
-	if err := errors.Join(t.storeNewKeys(ctx, home), t.writeConfig(t.smesherySettings())); err != nil {
+	own := t.smesherySettings().add(settings{"smeshery.console-listener": t.console})
+	if err := errors.Join(t.storeNewKeys(ctx, home), t.writeConfig(own)); err != nil {
 		return err
 	}
 	listener, err := t.startActivation(ctx, nodeDir)
@@ -275,7 +283,7 @@ func (t *trial) startActivation(ctx context.Context, name string, flags ...strin
 	return listener, poll(ctx, func() (bool, error) { return accepts(ctx, listener), nil })
 }
 
-// startWorker invites a storage worker for the farm's disk, and starts it.
+// startWorker invites a storage worker for the farm's disks, and starts it.
 func (t *trial) startWorker(ctx context.Context, listeners []string) error {
 	var invitation string
 	var refused error // the API may still be starting
@@ -291,10 +299,16 @@ func (t *trial) startWorker(ctx context.Context, listeners []string) error {
 		return err
 	}
 	_, token, _ := strings.Cut(strings.TrimSpace(invitation), "--token ")
-	t.prover = t.spawn(ctx, "prover", t.Program, "run", "storage-worker", strings.Join(listeners, ","),
-		"--token", token, "--data-dir", t.in(proverDir), "--disk", t.in(diskDir), "--allow-system-disk",
-		"--smeshing-opts-proving-randomx-mode", t.provingMode(), "--copy-listener", "",
-		"--metrics-listener", admin, "--pprof-server")
+	args := []string{
+		"run", "storage-worker", strings.Join(listeners, ","), "--token", token, "--data-dir", t.in(proverDir),
+		"--allow-system-disk", "--smeshing-opts-proving-randomx-mode", t.provingMode(), "--copy-listener", "",
+		"--metrics-listener", admin, "--pprof-server",
+	}
+	for i := range max(t.disks, 1) {
+		args = append(args, "--disk", t.diskOf(i))
+	}
+	t.prover = t.spawn(ctx, "prover", t.Program, args...)
+	t.prover.admin = admin
 	t.Progress("the storage worker started; its metrics and profiles are at http://%s", admin)
 	return nil
 }

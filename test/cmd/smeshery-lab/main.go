@@ -33,7 +33,8 @@ func run() int {
 	}
 	root.CompletionOptions.DisableDefaultCmd = true
 	program := root.PersistentFlags().String("smeshery", "bin/smeshery", "`file` of the smeshery program")
-	root.AddCommand(identitiesCommand(program), benchCommand(program), syncCommand(program), proofsCommand(program),
+	root.AddCommand(identitiesCommand(program), callsCommand(program))
+	root.AddCommand(benchCommand(program), syncCommand(program), proofsCommand(program),
 		interopCommand(program))
 	c, err := root.ExecuteContextC(ctx)
 	switch {

@@ -1,0 +1,187 @@
+package bench
+
+import (
+	"context"
+	"fmt"
+	"path/filepath"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/smeshery/smeshery/internal/platform/actor"
+)
+
+const (
+	// identitiesPerDisk is that of a 20 TB disk with identities of half a TiB.
+	identitiesPerDisk = 40
+	// settling is for how long after a start its CPU time is counted.
+	settling = 15 * time.Second
+)
+
+// The commands and the pages that Calls times. The commands that change the farm come last.
+var (
+	timedPages = []string{
+		"/", "/identities", "/identities/farm-0.key", "/work", "/farm", "/copies", "/wallet", "/layers", "/atxs",
+		"/identities.csv",
+	}
+	timedCommands = []string{
+		"status", "identity list", "identity list --json", "identity info farm-0.key", "disk list", "disk copies",
+		"worker list", "worker tasks", "reward summary", "identity create", "identity create --count 100",
+	}
+)
+
+// callTime is one row of the result of Calls.
+type callTime struct {
+	name string
+	took time.Duration
+}
+
+// Calls times what users call, on one farm after the other. The networks stay before their genesis, so that no proof
+// competes with the calls. It returns a table of the farms that have finished.
+func Calls(ctx context.Context, o FarmOptions) (table string, _ error) {
+	var columns [][]callTime
+	err := o.inTemporaryDir(func(dir string) error {
+		for i, identities := range o.Identities {
+			setup := farmSetup{
+				program: smeshery, identities: identities, layer: o.Layer, disks: identities / identitiesPerDisk,
+			}
+			t := &trial{FarmOptions: &o, farmSetup: setup, dir: filepath.Join(dir, fmt.Sprint(i+1))}
+			column, err := t.timeCalls(ctx)
+			if err != nil {
+				return fmt.Errorf("%s: %w", setup, err)
+			}
+			columns = append(columns, column)
+		}
+		return nil
+	})
+	return callsTable(o.Identities, columns), err
+}
+
+// callTimer collects the timings of a trial.
+type callTimer struct {
+	*trial
+	timings []callTime
+}
+
+func (w *callTimer) add(name string, took time.Duration) {
+	w.Progress("%s: %s: %s", w.farmSetup, name, durationText(took))
+	w.timings = append(w.timings, callTime{name, took})
+}
+
+func (t *trial) timeCalls(ctx context.Context) (_ []callTime, err error) {
+	ctx, t.fail = context.WithCancelCause(ctx)
+	defer func() {
+		if cause := context.Cause(ctx); cause != nil {
+			err = cause
+		}
+		t.stop()
+	}()
+	if t.console, err = freeAddress(ctx); err != nil {
+		return nil, err
+	}
+	w := &callTimer{trial: t}
+	startHub := func(ctx context.Context) error { return t.startHub(ctx, 24*time.Hour) }
+	for _, step := range []func(context.Context) error{
+		startHub, t.createFarm, t.startWhole, w.awaitWorker, w.restartNode, w.restartWorker, w.idle, w.call,
+	} {
+		if err := step(ctx); err != nil {
+			return nil, err
+		}
+	}
+	return w.timings, nil
+}
+
+func (w *callTimer) awaitWorker(ctx context.Context) error {
+	return poll(ctx, func() (bool, error) { return w.prover.logged("post-worker ready") > 0, nil })
+}
+
+// restart replaces a process by a new one with the same arguments.
+func (w *callTimer) restart(ctx context.Context, old *program) *program {
+	old.stop()
+	w.programs = slices.DeleteFunc(w.programs, func(p *program) bool { return p == old })
+	p := w.spawn(ctx, old.Name, old.Path, old.Args...)
+	p.admin = old.admin
+	return p
+}
+
+func (w *callTimer) restartNode(ctx context.Context) error {
+	node := w.restart(ctx, w.activations[0])
+	w.activations[0] = node
+	began := time.Now()
+	if err := poll(ctx, func() (bool, error) { return node.ready(ctx), nil }); err != nil {
+		return err
+	}
+	w.add("starting the node", time.Since(began))
+	err := actor.Sleep(ctx, settling)
+	w.add("its CPU time, until 15 s later", w.readTimes().node)
+	return err
+}
+
+func (w *callTimer) restartWorker(ctx context.Context) error {
+	before := w.readTimes()
+	w.prover = w.restart(ctx, w.prover)
+	began := time.Now()
+	err := w.awaitWorker(ctx)
+	w.add("restarting the storage worker", time.Since(began))
+	w.add("CPU time of Postgres for that", w.readTimes().postgres-before.postgres)
+	return err
+}
+
+func (w *callTimer) idle(ctx context.Context) error {
+	if err := actor.Sleep(ctx, settling); err != nil {
+		return err
+	}
+	before := w.readTimes()
+	err := actor.Sleep(ctx, w.layer)
+	after := w.readTimes()
+	used := after.since(before)
+	w.add("CPU time of the idle node in "+w.layer.String(), used.node)
+	w.add("CPU time of the idle storage worker in "+w.layer.String(), used.prover)
+	return err
+}
+
+func (w *callTimer) call(ctx context.Context) error {
+	for _, page := range timedPages {
+		began := time.Now()
+		if _, err := get(ctx, "http://"+w.console+page); err != nil {
+			return err
+		}
+		w.add("console `"+page+"`", time.Since(began))
+	}
+	began := time.Now()
+	if _, err := get(ctx, "http://"+w.activations[0].admin+"/metrics"); err != nil {
+		return err
+	}
+	w.add("metrics endpoint", time.Since(began))
+	for _, line := range timedCommands {
+		began := time.Now()
+		// The status exits with 1 if there is a problem, such as keys without a backup.
+		out, err := w.command(ctx, append(strings.Fields(line), "--data-dir", w.in(nodeDir))...)
+		if err != nil && (line != "status" || out == "") {
+			return err
+		}
+		w.add("`"+line+"`", time.Since(began))
+	}
+	return nil
+}
+
+// callsTable returns a column for each farm in Markdown, and the ratio of the last one to the first.
+func callsTable(identities []int, columns [][]callTime) string {
+	if len(columns) == 0 {
+		return ""
+	}
+	var b strings.Builder
+	b.WriteString("| identities |")
+	for _, count := range identities[:len(columns)] {
+		fmt.Fprintf(&b, " %s |", countText(count))
+	}
+	fmt.Fprintf(&b, " ratio |\n%s|\n", strings.Repeat("|---", len(columns)+2))
+	for row, first := range columns[0] {
+		fmt.Fprintf(&b, "| %s |", first.name)
+		for _, column := range columns {
+			fmt.Fprintf(&b, " %s |", durationText(column[row].took))
+		}
+		fmt.Fprintf(&b, " %.1f |\n", columns[len(columns)-1][row].took.Seconds()/first.took.Seconds())
+	}
+	return b.String()
+}
