@@ -15,6 +15,18 @@ import (
 )
 
 // The commands work without a private listener, and every change is in the audit.
+// Without smeshing, no worker stores a step for a new identity.
+func TestIdentity_GetsTheNextNameWhileSmeshingIsStopped(t *testing.T) {
+	needs.Time(t)
+	dir := newDir(t)
+	cli := harness.CLI{T: t, DataDir: dir}
+	launch(t, dir, standalone(t, "--grpc-private-listener=")...).AwaitMatch(`identity local [0-9a-f]{8}: `)
+	cli.Run("node", "stop-smeshing")
+	require.Contains(t, cli.Run("identity", "create", "--count", "101"), "identity-0001.key to identity-0101.key")
+	require.Contains(t, cli.Run("identity", "create"), "identity-0102.key")
+	require.Regexp(t, `identity-0102.key +[0-9a-f]{10} +pending`, cli.Run("identity", "list"))
+}
+
 func TestIdentity_OfARunningAndAStoppedNode(t *testing.T) {
 	needs.Time(t)
 	dir, file := newDir(t), filepath.Join(t.TempDir(), "records.json")
@@ -24,6 +36,8 @@ func TestIdentity_OfARunningAndAStoppedNode(t *testing.T) {
 	require.Regexp(t, `new.key [0-9a-f]{64}`, cli.Run("identity", "create", "new.key"))
 	require.Contains(t, cli.Run("identity", "create", "--prefix", "rack"), "rack-0001.key")
 	require.Contains(t, cli.Refused("identity", "create", "new.key"), "already exists")
+	require.Contains(t, cli.Refused("identity", "create", "x.key", "new.key", "--dry-run"), "already exists")
+	require.Contains(t, cli.Refused("identity", "create", "x.key", "x.key"), "given twice")
 	require.Contains(t, cli.Refused("identity", "create", "far.key", "--placement", "rakc"), `"rakc" matches no`)
 	harness.RequireRefusal(t, []string{"identity", "list", "--data-dir", dir + "x"}, "does not exist")
 	require.Contains(t, cli.Run("identity", "export", "new", file), "new is retired")

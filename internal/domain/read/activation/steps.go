@@ -163,3 +163,8 @@ func (r *stepRow) forClients() (IdentityStep, error) {
 	}
 	return step, nil
 }
+
+// KeyNames returns the names that key files have or have had, and whether an identity that is not retired has each.
+func KeyNames(ctx context.Context, q store.Querier) (map[string]bool, error) {
+	return store.Map[string, bool](ctx, q, statement("key_names"))
+}

@@ -5,6 +5,8 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"iter"
+	"maps"
 	"regexp"
 	"slices"
 	"strconv"
@@ -76,9 +78,12 @@ func (s *Server) planAddition(r *pb.AddIdentitiesRequest, names []string, coinba
 	p := plan{description: describeAddition(r, names), do: func(ctx context.Context) error {
 		for batch := range slices.Chunk(names, contract.MaxAddedIdentities) {
 			ids, err := s.add(ctx, batch, options)
-			if failure := statusOf(err); failure != nil {
-				return status.Errorf(failure.Code(), "added at least %d of %s: %s",
-					len(goal.Initialized), english.Plural(len(names), "identity", ""), failure.Message())
+			switch failure := statusOf(err); {
+			case failure != nil && len(goal.Initialized) == 0:
+				return failure.Err()
+			case failure != nil:
+				return status.Errorf(failure.Code(), "failed after %d of %d identities: %s",
+					len(goal.Initialized), len(names), failure.Message())
 			}
 			goal.Initialized = append(goal.Initialized, ids...)
 		}
@@ -125,20 +130,40 @@ func (s *Server) namesOf(ctx context.Context, r *pb.AddIdentitiesRequest, most i
 	switch count := cmp.Or(len(r.Names), int(r.Count)); {
 	case count < 1 || count > most:
 		return nil, invalid("count is %d, expected 1 to %d", count, most)
-	case len(r.Names) > 0:
-		return r.Names, nil
-	case !validPrefix.MatchString(r.Prefix):
+	case len(r.Names) == 0 && !validPrefix.MatchString(r.Prefix):
 		return nil, invalid("prefix is %.60q, expected up to 40 letters, digits, - and _", r.Prefix)
 	}
-	steps, err := activation.Steps(ctx, s.Node.DB)
-	return nextNames(steps, r.Prefix, r.Count), node.Failed(err)
+	isInUse, err := activation.KeyNames(ctx, s.Node.DB)
+	switch {
+	case err != nil:
+		return nil, node.Failed(err)
+	case len(r.Names) > 0:
+		return r.Names, checkNewNames(r.Names, isInUse)
+	default:
+		return nextNames(maps.Keys(isInUse), r.Prefix, r.Count), nil
+	}
+}
+
+// checkNewNames lets a dry run refuse what activation would.
+func checkNewNames(names []string, isInUse map[string]bool) error {
+	seen := make(map[string]bool, len(names))
+	for _, name := range names {
+		switch {
+		case isInUse[name]:
+			return refused("an identity with the name %s already exists", name)
+		case seen[name]:
+			return invalid("%s is given twice", name)
+		}
+		seen[name] = true
+	}
+	return nil
 }
 
 // nextNames returns names of key files after the highest number with the prefix.
-func nextNames(existing []activation.IdentityStep, prefix string, count uint32) (names []string) {
+func nextNames(existing iter.Seq[string], prefix string, count uint32) (names []string) {
 	var last uint64
-	for i := range existing {
-		if rest, ok := strings.CutPrefix(existing[i].Name, prefix+"-"); ok {
+	for name := range existing {
+		if rest, ok := strings.CutPrefix(name, prefix+"-"); ok {
 			n, _ := strconv.ParseUint(strings.TrimSuffix(rest, ".key"), 10, 32) // other names count as 0
 			last = max(last, n)
 		}

@@ -141,3 +141,12 @@ LEFT JOIN LATERAL (
 LEFT JOIN activation.renewed_post_services() AS p ON p.node_id = s.node_id AND p.seen > clock.clock_timestamp() - interval '12 s'
 LEFT JOIN activation.post_data AS d ON d.node_id = s.node_id
 ORDER BY s.name, s.node_id
+
+-- name: key_names
+-- An identity has no step before its worker has run.
+SELECT name, bool_or(node_id NOT IN (SELECT node_id FROM activation.signing_records WHERE state = 'retired'))
+FROM (
+	SELECT node_id, name FROM activation.steps
+	UNION ALL
+	SELECT node_id, key_file FROM activation.identity_options) AS named
+GROUP BY name
