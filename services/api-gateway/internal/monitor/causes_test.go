@@ -8,6 +8,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	pb "github.com/smeshery/smeshery/api/smeshery/v1"
 	"github.com/smeshery/smeshery/internal/contract"
 	"github.com/smeshery/smeshery/internal/domain/read/activation"
 	"github.com/smeshery/smeshery/internal/platform/errclass"
@@ -104,6 +105,21 @@ func TestPairs_WorkerWithoutDisksExplainsNothing(t *testing.T) {
 		f.workers = append(f.workers, activation.Worker{Place: "empty", Seen: midRound.Add(-time.Hour)})
 	})
 	require.ElementsMatch(t, []string{"WorkerLost", "LayersBehind", "StateReverted"}, namesOf(s.status.Problems), shown)
+}
+
+func TestPairs_StoppedSmeshingExplainsOnlyWhatItHasCost(t *testing.T) {
+	for cause, expected := range map[activation.Cause][]string{
+		activation.NodeDown: {"SmeshingStopped", "LayersBehind"}, activation.Stopped: {"SmeshingStopped"},
+	} {
+		s := newStory()
+		shown := s.lasting(noBlocks, func(f *mainnetFarm) {
+			f.standalone, f.health.settings.Smeshing = true, false
+			f.earnings.income.total = []*pb.Income{
+				{Epoch: uint32(f.earnings.epoch), Losses: []*pb.LostIncome{{Cause: string(cause)}}},
+			}
+		})
+		require.ElementsMatch(t, expected, namesOf(s.status.Problems), shown)
+	}
 }
 
 func TestClockJump_IsNamedInPlaceOfItsConsequences(t *testing.T) {

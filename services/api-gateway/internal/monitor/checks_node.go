@@ -2,6 +2,7 @@ package monitor
 
 import (
 	"fmt"
+	"slices"
 	"time"
 
 	"github.com/dustin/go-humanize/english"
@@ -64,7 +65,19 @@ func (h *nodeHealth) checkSmeshing(farm *FarmView) []triage.Problem {
 	found := triage.NewProblem(problems.SmeshingStopped, "", "")
 	found.Page = "/actions/start"
 	found.ExplainsFor = farm.identitiesWith(func(*activation.IdentityStep) bool { return true })
+	if !farm.hasLostIncomeFor(activation.Stopped) { // identities still vote and earn with the ATXs that they have
+		found.ExplainsOnly = []*problems.Problem{}
+	}
 	return []triage.Problem{found}
+}
+
+// hasLostIncomeFor reports whether an ATX for this epoch or the last one was missed for a cause.
+func (v *FarmView) hasLostIncomeFor(cause activation.Cause) bool {
+	earned := v.rows.earnings
+	hasCause := func(lost *pb.LostIncome) bool { return lost.Cause == string(cause) }
+	return slices.ContainsFunc(earned.income.total, func(income *pb.Income) bool {
+		return income.Epoch <= uint32(earned.epoch) && slices.ContainsFunc(income.Losses, hasCause)
+	})
 }
 
 // checkSync returns the first reason why the node does not follow the network; nil if there is none.
