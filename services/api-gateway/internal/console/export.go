@@ -111,7 +111,7 @@ func exportIdentities(r *request, s *sheet) error {
 func (c *Console) exportEpochs(r *request, s *sheet) error {
 	s.header = []string{
 		"epoch", "atx", "weight", "missed_for", "eligibilities", "rewarded", "pending", "lost", "lost_for",
-		"rewards_smh",
+		"rewards_smh", "lost_smh", "lost_smh_for",
 	}
 	for page := (&pb.GetIdentityRequest{Identity: r.text("identity")}); ; {
 		history, err := c.Monitor.History(r.Context(), r.snapshot, page)
@@ -125,8 +125,12 @@ func (c *Console) exportEpochs(r *request, s *sheet) error {
 			if e := epoch.Eligibilities; e != nil {
 				counts = []any{e.Total, e.Rewarded, e.Pending, e.Lost, e.Reasons()}
 			}
+			lost := []any{"", ""}
+			if income := pb.IncomeOf(history.Identity.Income, epoch.Epoch); income != nil {
+				lost = []any{decimal(income.Lost), income.Causes()}
+			}
 			rows = append(rows, slices.Concat(cells(epoch.Epoch, epoch.Atx, epoch.Weight, epoch.Missed),
-				cells(counts...), cells(decimal(epoch.Rewards))))
+				cells(counts...), cells(decimal(epoch.Rewards)), cells(lost...)))
 		}
 		page.Epoch = epochBefore(history)
 		if err := s.write(rows); err != nil || page.Epoch == 0 {
