@@ -13,6 +13,7 @@ import (
 	"github.com/stretchr/testify/require"
 	"golang.org/x/sys/unix"
 
+	pb "github.com/smeshery/smeshery/api/smeshery/v1"
 	"github.com/smeshery/smeshery/internal/testutil/certtest"
 	"github.com/smeshery/smeshery/internal/testutil/porttest"
 	"github.com/smeshery/smeshery/test/e2e/harness"
@@ -77,7 +78,13 @@ func leaveOut(service string) func(*site) func() {
 	return func(s *site) func() {
 		all := []string{"gossip", "poet", "activation", "post-worker", "state", "consensus", "api-gateway"}
 		others := slices.DeleteFunc(all, func(name string) bool { return name == service })
-		status := s.status()
+		// An ATX that is lost by the restart itself would be a second fault.
+		var status *pb.Status
+		s.Await("all identities have registered", func() bool {
+			status = s.status()
+			states := status.GetTotals().GetStates()
+			return len(states) == 1 && states[0].State == pb.IdentityState_waiting_for_poet
+		})
 		s.node.Args[0] = "run" // standalone has no targets
 		withoutTargets := slices.Concat(s.node.Args, []string{
 			"--preset", "standalone", "--smeshing-start", "--coinbase", status.GetCoinbase(),
