@@ -33,6 +33,18 @@ func (t *trial) checkDuties(ctx context.Context) error {
 		t.checkATXs(ctx, conn, measuredEpoch+1))
 }
 
+// checkQuiet fails if the ATXs of measuredEpoch are still being made. Their cost would count as that of each layer.
+func (t *trial) checkQuiet(ctx context.Context) error {
+	conn, err := t.hub.Members()[0].Dial()
+	if err == nil {
+		err = t.checkATXs(ctx, conn, measuredEpoch)
+	}
+	if err != nil {
+		return fmt.Errorf("after the first layer of the epoch: %w", err)
+	}
+	return nil
+}
+
 // checkATXs fails unless each identity has published an ATX in an epoch.
 func (t *trial) checkATXs(ctx context.Context, hub *grpc.ClientConn, epoch wire.EpochID) error {
 	request := &v2.ActivationsCountRequest{Epoch: new(uint32(epoch))}

@@ -52,6 +52,9 @@ func (t *trial) measure(ctx context.Context) (farmResult, error) {
 	quietLayer := t.params.FirstLayer(measuredEpoch) + 1
 	err := t.awaitLayer(ctx, quietLayer)
 	if err == nil {
+		err = t.checkQuiet(ctx)
+	}
+	if err == nil {
 		result.quiet, err = t.measureUntil(ctx, quietLayer+1, &result.memory)
 	}
 	if err == nil {
