@@ -26,15 +26,15 @@ func (s farmSetup) nodeText() string {
 func (r *farmResult) atxs() time.Duration { return max(r.cycle.node-cycleLayers*r.quiet.node, 0) }
 
 // realEpoch returns the node's time in an epoch of a network with the default settings.
-func (r *farmResult) realEpoch() time.Duration { return realEpochLayers()*r.quiet.node + r.atxs() }
-
-func realEpochLayers() time.Duration { return time.Duration(network.Testnet().LayersPerEpoch) }
+func (r *farmResult) realEpoch() time.Duration {
+	return time.Duration(network.Testnet().LayersPerEpoch)*r.quiet.node + r.atxs()
+}
 
 // farmTables returns the results in Markdown.
 func farmTables(results []farmResult) string {
 	var b strings.Builder
 	fmt.Fprintf(&b, "CPU time and peak memory on %d cores. An epoch is %d layers and an ATX of each identity.\n\n",
-		runtime.NumCPU(), int(realEpochLayers()))
+		runtime.NumCPU(), network.Testnet().LayersPerEpoch)
 	b.WriteString("| identities | node | layer | CPU per layer | of which Postgres | per ATX | per epoch | memory " +
 		"| prover per idle layer | memory of the prover |\n" +
 		"|---|---|---|---|---|---|---|---|---|---|\n")
