@@ -40,6 +40,8 @@ var exemptions = []string{
 	// The benchmark generates and loads a history with these, which need the internals of their packages.
 	`pkg/vrf\.(NewDrawer|Drawer\.(Variants|Prove))`,
 	`app/snapshot\.Load`,
+	// The benchmark tells the servers of nodes apart that run side by side.
+	`internal/platform/store/postgres\.Server\.PID`,
 	// The interop checks restart a testnet, and dial its nodes.
 	`app/testnet\.(Network\.Restart|Node\.Address)`,
 	// The node streams these messages, and tests compare the streams with the layout of the whole message.
