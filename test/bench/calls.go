@@ -8,6 +8,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/smeshery/smeshery/internal/contract"
 	"github.com/smeshery/smeshery/internal/platform/actor"
 )
 
@@ -82,7 +83,8 @@ func (t *trial) timeCalls(ctx context.Context) (_ []callTime, err error) {
 	w := &callTimer{trial: t}
 	startHub := func(ctx context.Context) error { return t.startHub(ctx, 24*time.Hour) }
 	for _, step := range []func(context.Context) error{
-		startHub, t.createFarm, t.startWhole, w.awaitWorker, w.restartNode, w.restartWorker, w.idle, w.call,
+		startHub, t.createFarm, t.startWhole, w.awaitWorker, w.awaitNoTasks,
+		w.restartNode, w.restartWorker, w.idle, w.call,
 	} {
 		if err := step(ctx); err != nil {
 			return nil, err
@@ -93,6 +95,18 @@ func (t *trial) timeCalls(ctx context.Context) (_ []callTime, err error) {
 
 func (w *callTimer) awaitWorker(ctx context.Context) error {
 	return poll(ctx, func() (bool, error) { return w.prover.logged("post-worker ready") > 0, nil })
+}
+
+// awaitNoTasks waits for the rehearsal of each new disk, and for the first sample of each identity.
+func (w *callTimer) awaitNoTasks(ctx context.Context) error {
+	w.Progress("%s: waiting for the first checks of the disks", w.farmSetup)
+	lastBusy := time.Now()
+	return poll(ctx, func() (bool, error) {
+		if m := w.activations[0].metrics(ctx); len(m) == 0 || m.sum("activation_tasks_open") > 0 {
+			lastBusy = time.Now()
+		}
+		return time.Since(lastBusy) > 2*contract.WorkerTimeout, nil // the node counts its tasks that often
+	})
 }
 
 // restart replaces a process by a new one with the same arguments.

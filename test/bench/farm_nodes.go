@@ -183,7 +183,10 @@ func (t *trial) command(ctx context.Context, args ...string) (string, error) {
 // startWhole starts Smeshery as one process with its private Postgres, and a storage worker.
 func (t *trial) startWhole(ctx context.Context) error {
 	home := t.in(nodeDir)
-	own := t.smesherySettings().add(settings{"smeshery.console-listener": t.console})
+	own := t.smesherySettings()
+	if t.console != "" { // this process reserves ports, so the default would take it for a proxy
+		own.add(settings{"smeshery.console-listener": t.console, "smeshery.console-auth": "forwarded"})
+	}
 	if err := errors.Join(t.storeNewKeys(ctx, home), t.writeConfig(own)); err != nil {
 		return err
 	}
