@@ -152,12 +152,15 @@ func (m *Monitor) idlePolicy(last *Snapshot) (cachePolicy, time.Duration) {
 	layer := m.node.Network.LayerDuration
 	twiceInALayer := int(layer / 2 / interval)
 	policy := cachePolicy{ttlFactor: clamp(twiceInALayer, 1, maxIdleTTLFactor)}
+	pause := time.Duration(policy.ttlFactor) * interval
 
 	// A problem must not become due because of old rows, so they are kept for longer only while no alert is pending.
 	alertPending := slices.ContainsFunc(last.Alerts, func(a triage.Alert) bool { return a.MayBecomeDue })
-	if !alertPending {
-		policy.minTTL = max(contract.RepairInterval(layer), layer) / 2
+	if alertPending {
+		return policy, pause
 	}
-	stretched := time.Duration(policy.ttlFactor) * interval
-	return policy, max(stretched, min(policy.minTTL, layer))
+	// The services are probed more often than the farm is read, because that costs the same in a farm of any size.
+	probing := contract.RepairInterval(layer) / 2
+	policy.minTTL = max(probing, layer/2)
+	return policy, max(pause, min(probing, layer))
 }
