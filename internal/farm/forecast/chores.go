@@ -15,6 +15,8 @@ const (
 	AssumedCoreLabels = 0.04e6
 	// assumedSeek is the seconds in which a hard disk reaches a label nearby: half a rotation, and a short way.
 	assumedSeek = 0.006
+	// assumedFlashRead is the seconds in which an SSD reads one page.
+	assumedFlashRead = 0.0001
 )
 
 const (
@@ -182,8 +184,9 @@ func (c *Check) secondsPerLabel() (computing, seeking float64) {
 	switch {
 	case c.SampleRate > 0 && c.Seeks():
 		return computing, 1/c.SampleRate - computing
-	case c.SampleRate > 0:
-		return 1 / c.SampleRate, 0
+	case c.SampleRate > 0: // each label of a sample is on a page of its own
+		seeking = min(assumedFlashRead, 0.5/c.SampleRate)
+		return 1/c.SampleRate - seeking, seeking
 	case c.Seeks():
 		return computing, assumedSeek
 	default:

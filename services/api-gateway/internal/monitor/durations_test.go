@@ -76,15 +76,18 @@ func TestDryRun_OfACheckFollowsTheSamples(t *testing.T) {
 func TestDryRun_OfADenseCheckFollowsTheCore(t *testing.T) {
 	f, data := fullServer()
 	v := newFarmView(f)
-	const share, labelsPerDisk = 0.001, 19.8e12 / 16
+	const share, labelsPerDisk = 0.0005, 19.8e12 / 16
 	const slowCore, seekingDisk = 1000, 200 // labels a second
-	describe := func(sampleRate float64) string {
+	describeShare := func(share, sampleRate float64) string {
 		speeds := make(map[string]float64)
 		for i := range f.disks {
 			speeds[f.disks[i].Name] = sampleRate
 		}
 		return v.describeChecking(data, share, speeds)
 	}
+	describe := func(sampleRate float64) string { return describeShare(share, sampleRate) }
+	const withoutReads = 0.9 // a label of the sample has taken 1 ms, including the read of its page
+	require.InEpsilon(t, withoutReads*0.1*labelsPerDisk/slowCore/3600, hoursIn(t, describeShare(0.1, slowCore)), 0.01)
 	require.InEpsilon(t, share*labelsPerDisk/slowCore/3600, hoursIn(t, describe(slowCore)), 0.01)
 	require.NotContains(t, describe(slowCore), "assumes")
 	require.Contains(t, describe(seekingDisk), "That assumes typical CPUs for hard disks.")
