@@ -20,6 +20,23 @@ func Replace(path string, content []byte, mode fs.FileMode) error {
 	return in(path, func(dir *os.Root, name string) error { return ReplaceIn(dir, name, content, mode) })
 }
 
+// ReplaceUnsynced is Replace for one of many files in a directory. After a crash, path may still have its old content,
+// unless the caller has called SyncDir since.
+func ReplaceUnsynced(path string, content []byte, mode fs.FileMode) error {
+	return in(path, func(dir *os.Root, name string) error {
+		return writeUnsynced(dir, name, fixed(content), mode, dir.Rename)
+	})
+}
+
+// SyncDir makes the earlier calls of ReplaceUnsynced in a directory durable.
+func SyncDir(path string) error {
+	dir, err := os.OpenRoot(path)
+	if err != nil {
+		return err
+	}
+	return errors.Join(hostos.SyncDir(dir), dir.Close())
+}
+
 // ReplaceWith is Replace for content that depends on the file to which it is written, such as its inode.
 func ReplaceWith(path string, mode fs.FileMode, content func(*os.File) ([]byte, error)) error {
 	return in(path, func(dir *os.Root, name string) error { return write(dir, name, content, mode, dir.Rename) })
@@ -98,6 +115,17 @@ func in(path string, do func(dir *os.Root, name string) error) error {
 func write(
 	dir *os.Root, name string, content func(*os.File) ([]byte, error), mode fs.FileMode,
 	publish func(from, to string) error,
+) error {
+	if err := writeUnsynced(dir, name, content, mode, publish); err != nil {
+		return err
+	}
+	return hostos.SyncDir(dir)
+}
+
+// writeUnsynced syncs the file, but not its directory.
+func writeUnsynced(
+	dir *os.Root, name string, content func(*os.File) ([]byte, error), mode fs.FileMode,
+	publish func(from, to string) error,
 ) (err error) {
 	temp := name + ".tmp" + rand.Text()[:10]
 	f, err := dir.OpenFile(temp, os.O_WRONLY|os.O_CREATE|os.O_EXCL, 0o600)
@@ -124,8 +152,5 @@ func write(
 	if err = errors.Join(err, f.Close()); err != nil {
 		return err
 	}
-	if err := publish(temp, name); err != nil {
-		return err
-	}
-	return hostos.SyncDir(dir)
+	return publish(temp, name)
 }

@@ -102,10 +102,20 @@ func (f *backupFile) update(change func(*backup)) error {
 }
 
 func (f *backupFile) write(content []byte) error {
-	if err := os.MkdirAll(filepath.Dir(f.path()), 0o700); err != nil {
+	dir := filepath.Dir(f.path())
+	if err := os.MkdirAll(dir, 0o700); err != nil {
 		return err
 	}
-	return atomicfile.Replace(f.path(), content, 0o600)
+	if err := atomicfile.ReplaceUnsynced(f.path(), content, 0o600); err != nil {
+		return err
+	}
+	_, err := f.backupSyncer.Do(context.Background(), dir)
+	return err
+}
+
+// syncBackups makes the files durable that were written before. All are in the same directory.
+func syncBackups(_ context.Context, dirs []string) ([]struct{}, error) {
+	return make([]struct{}, len(dirs)), atomicfile.SyncDir(dirs[0])
 }
 
 // saveATX backs up an ATX, together with the PoST rules under which it is valid.

@@ -51,6 +51,7 @@ type Smesher struct {
 	signer              *batcher.Batcher[guard.Item, guard.SignResult]
 	atxValidator        *batcher.Batcher[intake.Item, atx.Outcome]
 	atxWriter           *batcher.Batcher[intake.Item, atx.Outcome]
+	backupSyncer        *batcher.Batcher[string, struct{}]
 	stepWriter          *batcher.Batcher[stepRow, struct{}]
 	eventWriter         *batcher.Batcher[contract.Outgoing, struct{}]
 	registrationWriters map[string]*batcher.Batcher[registrationRow, bool] // by the PoET's address
@@ -124,6 +125,7 @@ func (s *Smesher) createBatchers() {
 	s.signer = batcher.New(signatureBatchSize, s.deps.Sign)
 	s.atxValidator = s.newATXBatcher(s.deps.Intake.Check)
 	s.atxWriter = s.newATXBatcher(s.deps.Intake.Handle)
+	s.backupSyncer = batcher.New(maxBackupWriters, syncBackups)
 	s.stepWriter = batcher.New(rowBatchSize, s.saveSteps)
 	s.eventWriter = batcher.New(rowBatchSize, s.saveEvents)
 	s.registrationWriters = make(map[string]*batcher.Batcher[registrationRow, bool])
