@@ -147,6 +147,9 @@ func (n *Node) poolConfig(m module, registry prometheus.Registerer) store.Config
 	if n.cfg.Settings != nil {
 		pool.MaxConns = liveConnections
 	}
+	if n.cfg.DatabaseURL == "" { // each connection is a process on this machine, and each layer needs the same ones
+		pool.MaxIdle = max(n.cfg.Network.LayerDuration, time.Minute)
+	}
 	return pool
 }
 

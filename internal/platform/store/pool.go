@@ -7,6 +7,7 @@ import (
 	"errors"
 	"fmt"
 	"strings"
+	"time"
 
 	"github.com/jackc/pgx/v5"
 	"github.com/jackc/pgx/v5/multitracer"
@@ -37,6 +38,8 @@ type Config struct {
 	Probe bool
 	// MaxConns is the maximum size of the pool, unless the URL has pool_max_conns; 0 is 8.
 	MaxConns int
+	// MaxIdle is for how long the pool keeps a connection that it does not need; 0 leaves that to the URL.
+	MaxIdle time.Duration
 	// Admit is called with each new connection, which the pool uses only if the result is nil; optional.
 	Admit func(context.Context, Querier) error
 	// Registry is for metrics; optional.
@@ -78,6 +81,10 @@ func Open(ctx context.Context, cfg Config) (*DB, error) {
 	pc.BeforeConnect = connector.beforeConnect
 	pc.AfterConnect = session.start
 	pc.ShouldPing = shouldPing
+	if cfg.MaxIdle > 0 {
+		// Each check reverses the order in which connections are used, so more frequent ones would keep all in use.
+		pc.MaxConnIdleTime, pc.HealthCheckPeriod = cfg.MaxIdle, cfg.MaxIdle+time.Second
+	}
 	service := cmp.Or(cfg.Service, cfg.Schema)
 	tracer := multitracer.New(spans{service})
 	var measured *metrics
