@@ -30,11 +30,14 @@ func (m *AddIdentitiesRequest) Fields(c *protobuf.Coder) {
 // AddIdentitiesReply has the identities in the order of their names.
 type AddIdentitiesReply struct {
 	Nodes []wire.NodeID `json:"nodes,omitzero"`
+	// Failure is why only the first identities were added; empty if all were.
+	Failure string `json:"failure,omitzero"`
 }
 
 // Fields implements protobuf.Message.
 func (m *AddIdentitiesReply) Fields(c *protobuf.Coder) {
 	protobuf.Single(c, protobuf.Field{Number: 1, Name: "nodes", MaxCount: 100}, &m.Nodes, protobuf.IDs)
+	protobuf.Single(c, protobuf.Field{Number: 2, Name: "failure"}, &m.Failure, protobuf.String)
 }
 
 // ExportIdentityRequest names an identity that moves to another node.

@@ -816,6 +816,8 @@ type ReportRequest struct {
 	LinkRate      uint64   `json:"link_rate,omitzero"`
 	// Results are for the requests of the last reply.
 	Results []DiskResult `json:"results,omitzero"`
+	// Quiet is set by a worker that has had nothing to do for a while.
+	Quiet bool `json:"quiet,omitzero"`
 }
 
 // Fields implements protobuf.Message.
@@ -829,6 +831,7 @@ func (m *ReportRequest) Fields(c *protobuf.Coder) {
 	protobuf.Repeated(c, protobuf.Field{Number: 9, Name: "copy_addresses", MaxCount: 16}, &m.CopyAddresses, protobuf.String)
 	protobuf.Single(c, protobuf.Field{Number: 10, Name: "refusal", MaxLen: 512}, &m.Refusal, protobuf.String)
 	protobuf.Single(c, protobuf.Field{Number: 11, Name: "link_rate"}, &m.LinkRate, protobuf.Uint)
+	protobuf.Single(c, protobuf.Field{Number: 12, Name: "quiet"}, &m.Quiet, protobuf.Bool)
 }
 
 // ReportReply has what operators request of the worker.
@@ -840,6 +843,9 @@ type ReportReply struct {
 	// Guarded are the names of the disks that the worker must probe also while they are idle, because a copy elsewhere is
 	// given up for their data.
 	Guarded []string `json:"guarded,omitzero"`
+	// MayPause lets a quiet worker leave out the reports that would repeat this one. Its connection then shows that it
+	// runs.
+	MayPause bool `json:"may_pause,omitzero"`
 }
 
 // Fields implements protobuf.Message.
@@ -847,6 +853,7 @@ func (m *ReportReply) Fields(c *protobuf.Coder) {
 	protobuf.Repeated(c, protobuf.Field{Number: 1, Name: "requests", MaxCount: 64}, &m.Requests, protobuf.Nested)
 	protobuf.Repeated(c, protobuf.Field{Number: 2, Name: "occupied", MaxCount: 512}, &m.Occupied, protobuf.String)
 	protobuf.Repeated(c, protobuf.Field{Number: 3, Name: "guarded", MaxCount: 512}, &m.Guarded, protobuf.String)
+	protobuf.Single(c, protobuf.Field{Number: 4, Name: "may_pause"}, &m.MayPause, protobuf.Bool)
 }
 
 // DiskRequest confirms that what is mounted at a place is a disk for PoST data. A dry run only has it scanned.

@@ -20,12 +20,19 @@ const OwnRole = "own"
 // WorkerRoles returns the roles of certificates.
 func WorkerRoles() []string { return []string{StorageRole, GPURole, K2PowRole} }
 
-// WorkerReportInterval is how often a post-worker reports to the queue.
+// WorkerReportInterval is how often a post-worker reports to the queue, unless it is quiet.
 const WorkerReportInterval = 5 * time.Second
 
 // WorkerTimeout is the time without a report or a heartbeat after which a post-worker or a post-service is lost: for
 // its tasks, for decisions about its disks, and in the status. It allows for one lost report.
 const WorkerTimeout = 2*WorkerReportInterval + 2*time.Second
+
+// A connection between a worker and the node is pinged after WorkerPingInterval of silence, and is closed unless the
+// reply arrives within WorkerPingTimeout. Together they are less than WorkerTimeout.
+const (
+	WorkerPingInterval = 3 * time.Second
+	WorkerPingTimeout  = 5 * time.Second
+)
 
 // DiskRequested notifies the replicas of activation that an operator has a request for a worker, best-effort.
 func DiskRequested() Topic[None] { return Work("disks") }

@@ -96,6 +96,21 @@ func TestIdentities_ABatchWithATakenNameCreatesNothing(t *testing.T) {
 	require.Equal(t, []wire.NodeID{files[1].Key.NodeID(), files[0].Key.NodeID()}, created.Nodes)
 }
 
+func TestIdentities_ABatchThatFailsNamesThoseThatItHasAdded(t *testing.T) {
+	dir := filepath.Join(t.TempDir(), keyfile.Dir)
+	w := start(t, network.Fastnet(), func(s *setup) { s.config.Identities, s.config.InitKeys = dir, noInitKeys })
+	require.NoError(t, os.MkdirAll(filepath.Join(dir, "b.key"), 0o700)) // it is no key file, but has the name
+	reply, err := bus.Request(t.Context(), w.supervisor, contract.AddIdentities(w.cfg.Replica),
+		contract.AddIdentitiesRequest{Names: []string{"a.key", "b.key", "c.key"}, Create: true})
+	require.NoError(t, err)
+	require.Contains(t, reply.Failure, "b.key")
+
+	files, err := keyfile.Load(dir)
+	require.NoError(t, err)
+	require.Len(t, files, 1)
+	require.Equal(t, []wire.NodeID{files[0].Key.NodeID()}, reply.Nodes)
+}
+
 func TestIdentities_AddExportImport(t *testing.T) {
 	dir := filepath.Join(t.TempDir(), keyfile.Dir)
 	params := network.Fastnet()

@@ -1,9 +1,9 @@
 package keys
 
 import (
+	"cmp"
 	"context"
 	"crypto/rand"
-	"errors"
 	"fmt"
 	"maps"
 	"time"
@@ -16,7 +16,7 @@ import (
 	"github.com/smeshery/smeshery/pkg/wire"
 )
 
-// addIdentities loads key files, or creates them. After a failure it keeps the identities that it has added.
+// addIdentities loads key files, or creates them. It returns an error only if it has added none.
 func (h *Holder) addIdentities(
 	ctx context.Context, r contract.AddIdentitiesRequest,
 ) (reply contract.AddIdentitiesReply, _ error) {
@@ -33,12 +33,15 @@ func (h *Holder) addIdentities(
 		return reply, bus.Errorf(bus.BadRequest, "%v", err)
 	}
 	stored, err := h.storeIdentities(ctx, keys, &r)
-	h.add(keys[:stored]...)
-	if stored > 0 {
-		err = errors.Join(err, h.rebalance(ctx))
+	if stored == 0 {
+		return reply, err
 	}
+	h.add(keys[:stored]...)
 	reply.Nodes = idsOf(keys[:stored])
-	return reply, err
+	if err := cmp.Or(err, h.rebalance(ctx)); err != nil {
+		reply.Failure = err.Error()
+	}
+	return reply, nil
 }
 
 // keysToAdd returns the keys of a request. The guard knows that the new ones have no history.

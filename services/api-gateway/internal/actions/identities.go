@@ -78,14 +78,14 @@ func (s *Server) planAddition(r *pb.AddIdentitiesRequest, names []string, coinba
 	p := plan{description: describeAddition(r, names), do: func(ctx context.Context) error {
 		for batch := range slices.Chunk(names, contract.MaxAddedIdentities) {
 			ids, err := s.add(ctx, batch, options)
+			goal.Initialized = append(goal.Initialized, ids...)
 			switch failure := statusOf(err); {
 			case failure != nil && len(goal.Initialized) == 0:
 				return failure.Err()
 			case failure != nil:
-				return status.Errorf(failure.Code(), "failed after %d of %d identities: %s",
-					len(goal.Initialized), len(names), failure.Message())
+				return status.Errorf(failure.Code(), "added %d of %s: %s",
+					len(goal.Initialized), english.Plural(len(names), "identity", ""), failure.Message())
 			}
-			goal.Initialized = append(goal.Initialized, ids...)
 		}
 		return nil
 	}}
@@ -150,7 +150,8 @@ func checkNewNames(names []string, isInUse map[string]bool) error {
 	for _, name := range names {
 		switch {
 		case isInUse[name]:
-			return refused("an identity with the name %s already exists", name)
+			return refused("an identity with the name %s already exists; if its key file is lost, run "+
+				`"smeshery identity save-keys", or restore it from a backup`, name)
 		case seen[name]:
 			return invalid("%s is given twice", name)
 		}
@@ -174,7 +175,8 @@ func nextNames(existing iter.Seq[string], prefix string, count uint32) (names []
 	return names
 }
 
-// add has one activation create keys, and the others load them, so that they can take over.
+// add has one activation create keys, and the others load them, so that they can take over. It also returns
+// the identities that it has added before a failure.
 func (s *Server) add(ctx context.Context, names []string, options *contract.IdentityOptions) ([]wire.NodeID, error) {
 	replicas, err := activation.Replicas(ctx, s.Node.DB)
 	if err != nil || len(replicas) == 0 {
@@ -187,13 +189,21 @@ func (s *Server) add(ctx context.Context, names []string, options *contract.Iden
 		return nil, err
 	}
 	for _, replica := range replicas[1:] {
-		if _, err := request(ctx, s.Node, contract.AddIdentities(replica),
-			contract.AddIdentitiesRequest{Names: names}); err != nil {
+		loaded, err := request(ctx, s.Node, contract.AddIdentities(replica),
+			contract.AddIdentitiesRequest{Names: names[:len(added.Nodes)]})
+		if err := cmp.Or(err, failureOf(&loaded)); err != nil {
 			// This is no failure, because the replica may have another directory of keys.
 			s.Log.Warn("new keys not loaded by replica", "replica", replica, "first", names[0], telemetry.KeyErr, err)
 		}
 	}
-	return added.Nodes, nil
+	return added.Nodes, failureOf(&added)
+}
+
+func failureOf(reply *contract.AddIdentitiesReply) error {
+	if reply.Failure == "" {
+		return nil
+	}
+	return bus.Errorf(bus.Conflict, "%s", reply.Failure)
 }
 
 func (s *Server) checkUnits(units uint32) error {

@@ -172,7 +172,7 @@ func (ctl *Controller) ForgetWorker(ctx context.Context, name string) error {
 	return err
 }
 
-// openDiskRequests returns the requests that wait for a worker. Nearly all reports find none, and need no other query.
+// openDiskRequests returns the requests that wait for a worker. It first withdraws those of a restored database.
 func (ctl *Controller) openDiskRequests(ctx context.Context, worker string) ([]*contract.DiskRequest, error) {
 	if err := ctl.WithdrawRestored(ctx); err != nil {
 		return nil, err
