@@ -117,6 +117,8 @@ type Service struct {
 	delegates delegates
 	// reportNow asks for a report, which fetches requests and delivers results.
 	reportNow actor.Signal
+	// hasNews is set by each notice of the queue, and cleared before each report.
+	hasNews atomic.Bool
 	// followErr is why the worker gets no notices; nil if it does.
 	followErr atomic.Pointer[error]
 	// reportErr is the result of the last report; nil before the first one.

@@ -39,6 +39,7 @@ func (s *Service) follow(ctx context.Context) {
 }
 
 func (s *Service) actOn(notice *contract.WorkerNotice) {
+	s.hasNews.Store(true)
 	for _, l := range s.lanes {
 		if slices.Contains(notice.Work, l.kind) {
 			l.notified.Notify()

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"io/fs"
 	"os"
+	"reflect"
 	"runtime"
 	"slices"
 	"strconv"
@@ -22,44 +23,70 @@ import (
 	"github.com/smeshery/smeshery/internal/post/provider"
 )
 
+// quietAfter is for how long a worker reports regularly after a task or a notice. It is also the longest pause of its
+// reports.
+const quietAfter = time.Minute
+
 // report describes the worker to the queue, and fetches the requests of operators. When ctx ends, a last report says
 // that it has stopped.
 func (s *Service) report(ctx context.Context, copyAddresses func() []string, requests *configurer) {
-	var r contract.ReportRequest
+	var r, sent contract.ReportRequest
+	var pausedUntil time.Time
+	lastActive := time.Now()
 	devices := s.deviceNames()
 	hardware := rate.Sometimes{Interval: time.Minute} // reading it costs more than the report
 	for !r.Stopped {
 		r.Stopped = ctx.Err() != nil
-		r.Devices = devices
-		if gpus := s.gpus.current(); gpus != nil {
-			r.Devices = append([]string{"[GPU workers]"}, devices...)
-		}
+		s.describe(&r, devices)
 		hardware.Do(func() {
 			r.Temperatures = temperatures(os.DirFS("/sys/class/hwmon"))
 			r.LinkRate = hostos.LinkRate()
 		})
 		r.CopyAddresses = copyAddresses()
-		r.Refusal = s.refusal()
-		mayProve := slices.Contains(s.cfg.Kinds, contract.PostProve) && len(s.disks.list()) > 0
-		r.Delegates = s.cfg.delegates() && mayProve
-		// A kind is idle unless its lane is busy.
-		r.Idle = slices.DeleteFunc(contract.TaskKinds(), func(kind contract.TaskKind) bool {
-			return slices.ContainsFunc(s.lanes, func(l *lane) bool { return l.kind == kind && !l.idle.Load() })
-		})
 		r.Results = requests.unsentResults()
-		sending, cancel := context.WithTimeout(context.WithoutCancel(ctx), time.Second)
-		reply, err := s.deps.Queue.Report(sending, s.workerWithKey(), r)
-		s.reportErr.Store(&err)
-		if err != nil {
-			s.deps.Log.Debug("worker report failed", "err", err)
-		} else {
-			requests.setOpen(reply.Requests)
-			requests.mounts.occupied.Store(&reply.Occupied)
-			s.guardDisks(reply.Guarded)
+		if s.hasNews.Swap(false) || s.running.has(func(*job) bool { return true }) || s.connectionErr() != nil {
+			lastActive = time.Now()
 		}
-		cancel()
+		r.Quiet = time.Since(lastActive) >= quietAfter
+		if isRepeat := time.Now().Before(pausedUntil) && reflect.DeepEqual(r, sent); !isRepeat {
+			sent, pausedUntil = r, time.Time{}
+			if mayPause := s.sendReport(ctx, &r, requests); mayPause {
+				pausedUntil = time.Now().Add(quietAfter)
+			}
+		}
 		_ = s.reportNow.Sleep(ctx, actor.OnBeat(time.Now(), contract.WorkerReportInterval))
 	}
+}
+
+// describe fills in what the worker computes with, and which tasks it could take.
+func (s *Service) describe(r *contract.ReportRequest, devices []string) {
+	r.Devices = devices
+	if gpus := s.gpus.current(); gpus != nil {
+		r.Devices = append([]string{"[GPU workers]"}, devices...)
+	}
+	r.Refusal = s.refusal()
+	mayProve := slices.Contains(s.cfg.Kinds, contract.PostProve) && len(s.disks.list()) > 0
+	r.Delegates = s.cfg.delegates() && mayProve
+	// A kind is idle unless its lane is busy.
+	r.Idle = slices.DeleteFunc(contract.TaskKinds(), func(kind contract.TaskKind) bool {
+		return slices.ContainsFunc(s.lanes, func(l *lane) bool { return l.kind == kind && !l.idle.Load() })
+	})
+}
+
+// sendReport sends a report, also after the end of ctx, and acts on the reply.
+func (s *Service) sendReport(ctx context.Context, r *contract.ReportRequest, requests *configurer) (mayPause bool) {
+	sending, cancel := context.WithTimeout(context.WithoutCancel(ctx), time.Second)
+	defer cancel()
+	reply, err := s.deps.Queue.Report(sending, s.workerWithKey(), *r)
+	s.reportErr.Store(&err)
+	if err != nil {
+		s.deps.Log.Debug("worker report failed", "err", err)
+		return false
+	}
+	requests.setOpen(reply.Requests)
+	requests.mounts.occupied.Store(&reply.Occupied)
+	s.guardDisks(reply.Guarded)
+	return reply.MayPause
 }
 
 // workerWithKey adds the key of the node's own worker, which shows the queue no certificate.

@@ -2,8 +2,10 @@ package postworker
 
 import (
 	"fmt"
+	"sync/atomic"
 	"testing"
 	"testing/fstest"
+	"testing/synctest"
 	"time"
 
 	"github.com/stretchr/testify/require"
@@ -47,4 +49,29 @@ func TestReport_OnlyAFullLaneIsNotIdle(t *testing.T) {
 		last = <-reports
 	}
 	require.ElementsMatch(t, contract.TaskKinds(), append(last.Idle, contract.PostInit))
+}
+
+func TestReport_PausesOnlyWhileTheWorkerIsQuietAndTheQueueAgrees(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		w := start(t, "", func(c *Config, _ *Deps) { c.Poll, c.Network.LayerDuration = 0, 5*time.Minute })
+		defer w.stop()
+		var reports atomic.Int64
+		var agrees atomic.Bool
+		w.queue.report.set(func(r contract.ReportRequest) (contract.ReportReply, error) {
+			reports.Add(1)
+			return contract.ReportReply{MayPause: r.Quiet && agrees.Load()}, nil
+		})
+		reportsIn := func(d time.Duration) int64 {
+			reports.Store(0)
+			time.Sleep(d)
+			synctest.Wait()
+			return reports.Load()
+		}
+		w.queue.notices <- contract.WorkerNotice{}
+		require.InDelta(t, 120, reportsIn(10*time.Minute), 1)
+		agrees.Store(true)
+		require.InDelta(t, 10, reportsIn(10*time.Minute), 1)
+		w.queue.notices <- contract.WorkerNotice{Work: contract.TaskKinds()}
+		require.InDelta(t, 12, reportsIn(time.Minute), 1)
+	})
 }

@@ -28,6 +28,7 @@ var (
 	timedCommands = []string{
 		"status", "identity list", "identity list --json", "identity info farm-0.key", "disk list", "disk copies",
 		"worker list", "worker tasks", "reward summary", "identity create", "identity create --count 100",
+		"identity create --count 100 --json",
 	}
 )
 

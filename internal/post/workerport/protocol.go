@@ -62,7 +62,8 @@ func http2Only() *http.Protocols {
 // http2Config lets both sides notice a dead connection before the worker counts as lost.
 func http2Config() *http.HTTP2Config {
 	return &http.HTTP2Config{
-		SendPingTimeout: 3 * time.Second, PingTimeout: 5 * time.Second, WriteByteTimeout: 10 * time.Second,
+		SendPingTimeout: contract.WorkerPingInterval, PingTimeout: contract.WorkerPingTimeout,
+		WriteByteTimeout: 10 * time.Second,
 	}
 }
 

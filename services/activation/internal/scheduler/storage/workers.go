@@ -43,6 +43,7 @@ func (ctl *Controller) Report(
 	if err := ctl.db.SendBatch(ctx, &batch).Close(); err != nil {
 		return reply, fmt.Errorf("store report of worker: %w", err)
 	}
+	reply.MayPause = ctl.SetQuiet(sender, r.Quiet && !hasRequests && len(reply.Guarded) == 0)
 	if !hasRequests {
 		return reply, nil
 	}

@@ -92,7 +92,7 @@ func (m *metrics) setOpen(kind contract.TaskKind, rows []openTasks) {
 	m.total.WithLabelValues(kind.String()).Set(total)
 }
 
-// updateGauges counts the open tasks. It also notes when to reap again.
+// updateGauges counts the open tasks.
 func (q *Queue) updateGauges(ctx context.Context) error {
 	open, err := store.Query[openTasks](ctx, q.db, statement("count_open")).All()
 	if err != nil {
@@ -101,8 +101,7 @@ func (q *Queue) updateGauges(ctx context.Context) error {
 	for _, kind := range contract.TaskKinds() {
 		q.metrics.setOpen(kind, open)
 	}
-	q.isIdle.Store(len(open) == 0)
-	q.reapPause.Store(int64(q.pauseWith(open)))
+	q.open.Store(&open)
 	return nil
 }
 

@@ -22,6 +22,8 @@ type followers struct {
 	all map[*follower]struct{}
 	// offers has the checksums of the last call of offerDueTasks.
 	offers map[contract.TaskKind]int64
+	// quietLeft is notified when the connection of a quiet worker has ended.
+	quietLeft actor.Signal
 }
 
 // follower collects notices into one, so a worker that is slow to read delays nobody and misses no work.
@@ -29,6 +31,8 @@ type follower struct {
 	worker  contract.Worker
 	pending contract.WorkerNotice
 	changed actor.Signal
+	// isQuiet is set while the worker leaves out its reports.
+	isQuiet bool
 }
 
 // add keeps the parts of a notice that concern the worker.
@@ -76,6 +80,9 @@ func (q *Queue) Follow(ctx context.Context, worker contract.Worker, receive func
 		q.followers.mu.Lock()
 		defer q.followers.mu.Unlock()
 		delete(q.followers.all, f)
+		if f.isQuiet {
+			q.followers.quietLeft.Notify()
+		}
 	}()
 
 	for f.changed.Sleep(ctx, actor.Never) == nil {

@@ -46,10 +46,8 @@ type Queue struct {
 	waiters *waiters
 
 	followers followers
-	// reapPause is a time.Duration, which follows from the last count of open tasks.
-	reapPause atomic.Int64
-	// isIdle is set if that count was zero.
-	isIdle atomic.Bool
+	// open is the last count of the open tasks.
+	open atomic.Pointer[[]openTasks]
 }
 
 // Status is the current state of a task.

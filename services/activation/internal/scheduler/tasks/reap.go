@@ -50,14 +50,14 @@ func (q *Queue) reap(ctx context.Context) {
 		err := q.Reap(ctx)
 		health.Report(ctx, q.log, "requeueing expired tasks", err)
 		if err == nil {
-			pause, skippable = time.Duration(q.reapPause.Load()), maxIdleRounds
+			pause, skippable = q.pauseWith(*q.open.Load()), maxIdleRounds
 		}
 	}
 }
 
 // staysIdle reports whether no task was open at the last count, and none is now.
 func (q *Queue) staysIdle(ctx context.Context) bool {
-	return q.isIdle.Load() && q.updateGauges(ctx) == nil && q.isIdle.Load()
+	return len(*q.open.Load()) == 0 && q.updateGauges(ctx) == nil && len(*q.open.Load()) == 0
 }
 
 // Reap does what no request triggers: it fails tasks that have become useless, notifies workers of tasks that have

@@ -37,11 +37,12 @@ func (q *Queue) OnWork(ctx context.Context, kind contract.TaskKind, f func()) er
 	return err
 }
 
-// Run expires tasks and delivers results until ctx ends. Failures of Postgres are logged and
-// retried.
+// Run expires tasks, delivers results and renews the rows of quiet workers, until ctx ends. Failures of Postgres are
+// logged and retried.
 func (q *Queue) Run(ctx context.Context) error {
 	group, ctx := actor.NewGroup(ctx)
 	group.Spawn(func() { q.deliver(ctx) })
 	group.Spawn(func() { q.reap(ctx) })
+	group.Spawn(func() { q.renewQuietWorkers(ctx) })
 	return group.Wait()
 }
