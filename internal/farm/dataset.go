@@ -1,6 +1,7 @@
 package farm
 
 import (
+	"slices"
 	"time"
 
 	"github.com/smeshery/smeshery/internal/contract"
@@ -87,4 +88,16 @@ type Dataset struct {
 	// MovedTo is the name of the disk on which the last move has ended; empty after any later request.
 	MovedTo      string
 	Verification Verification
+}
+
+// DiskNames returns the disks of the identity's choice, its copies, its tasks and its last move. It may repeat them.
+func (d *Dataset) DiskNames() []string {
+	names := []string{d.Disk, d.MovedTo}
+	for i := range d.Copies {
+		names = append(names, d.Copies[i].Disk)
+	}
+	for i := range d.Tasks {
+		names = append(names, d.Tasks[i].Target.Disk, d.Tasks[i].Source.Disk)
+	}
+	return slices.DeleteFunc(names, func(name string) bool { return name == "" })
 }

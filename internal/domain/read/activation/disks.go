@@ -71,10 +71,33 @@ func mergeEmptyPlaces(sorted []farm.Disk) (disks []farm.Disk) {
 
 // DisksNow reads all disks, and the time of the database, with which their Seen can be compared.
 func DisksNow(ctx context.Context, q store.Querier) ([]farm.Disk, time.Time, error) {
+	return disksNow(ctx, q, nil)
+}
+
+// DisksFor is DisksNow for the plans of some identities. Only a move, or a disk that is away, makes a plan depend on
+// disks that its identity does not name. Otherwise the cost does not grow with the farm.
+func DisksFor(ctx context.Context, q store.Querier, datasets []farm.Dataset) ([]farm.Disk, time.Time, error) {
+	names := []string{} // nil would select all
+	for i := range datasets {
+		if datasets[i].MoveTo != "" {
+			return DisksNow(ctx, q)
+		}
+		names = append(names, datasets[i].DiskNames()...)
+	}
+	slices.Sort(names)
+	disks, now, err := disksNow(ctx, q, slices.Compact(names))
+	isUnusual := func(d farm.Disk) bool { return d.Draining || !d.Mounted || !d.Served }
+	if err == nil && slices.ContainsFunc(disks, isUnusual) {
+		return DisksNow(ctx, q)
+	}
+	return disks, now, err
+}
+
+func disksNow(ctx context.Context, q store.Querier, names []string) ([]farm.Disk, time.Time, error) {
 	now, err := store.Query[time.Time](ctx, q, statement("now")).One()
 	if err != nil {
 		return nil, now, err
 	}
-	disks, err := Disks(ctx, q, nil)
+	disks, err := Disks(ctx, q, names)
 	return disks, now, err
 }

@@ -125,7 +125,7 @@ func (r *reconciliation) decide(ctx context.Context, ids []wire.NodeID) ([]*inve
 	if err != nil {
 		return nil, err
 	}
-	disks, now, err := read.DisksNow(ctx, r)
+	disks, now, err := read.DisksFor(ctx, r, datasets)
 	if err != nil {
 		return nil, err
 	}
