@@ -3,6 +3,8 @@ package bench
 import (
 	"context"
 	"fmt"
+	"os"
+	"os/exec"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -38,8 +40,8 @@ type callTime struct {
 	took time.Duration
 }
 
-// Calls times what users call, on one farm after the other. The networks stay before their genesis, so that no proof
-// competes with the calls. It returns a table of the farms that have finished.
+// Calls times what users call, on one farm after the other. The networks stay before their genesis, so that no cycle
+// gap competes with the calls. It returns a table of the farms that have finished.
 func Calls(ctx context.Context, o FarmOptions) (table string, _ error) {
 	var columns [][]callTime
 	err := o.inTemporaryDir(func(dir string) error {
@@ -84,8 +86,8 @@ func (t *trial) timeCalls(ctx context.Context) (_ []callTime, err error) {
 	w := &callTimer{trial: t}
 	startHub := func(ctx context.Context) error { return t.startHub(ctx, 24*time.Hour) }
 	for _, step := range []func(context.Context) error{
-		startHub, t.createFarm, t.startWhole, w.awaitWorker, w.awaitNoTasks,
-		w.restartNode, w.restartWorker, w.idle, w.call,
+		startHub, t.mountDisks, t.createFarm, t.startWhole, w.awaitWorker, w.awaitNoTasks,
+		w.restartNode, w.restartWorker, w.awaitNoTasks, w.idle, w.call,
 	} {
 		if err := step(ctx); err != nil {
 			return nil, err
@@ -94,13 +96,32 @@ func (t *trial) timeCalls(ctx context.Context) (_ []callTime, err error) {
 	return w.timings, nil
 }
 
+// mountDisks gives each disk a file system in memory. The node would otherwise plan for disks that share their space.
+func (t *trial) mountDisks(ctx context.Context) error {
+	for i := range max(t.disks, 1) {
+		dir := t.diskOf(i)
+		if err := os.Mkdir(dir, 0o755); err != nil {
+			return err
+		}
+		if out, err := exec.CommandContext(ctx, "mount", "-t", "tmpfs", "disk", dir).CombinedOutput(); err != nil {
+			return fmt.Errorf("mount a disk, which needs root: %w: %s", err, out)
+		}
+		t.stops = append(t.stops, func() {
+			if err := exec.CommandContext(context.WithoutCancel(ctx), "umount", dir).Run(); err != nil {
+				t.Progress("%s is still mounted: %v", dir, err)
+			}
+		})
+	}
+	return nil
+}
+
 func (w *callTimer) awaitWorker(ctx context.Context) error {
 	return poll(ctx, func() (bool, error) { return w.prover.logged("post-worker ready") > 0, nil })
 }
 
-// awaitNoTasks waits for the rehearsal of each new disk, and for the first sample of each identity.
+// awaitNoTasks waits for the initial proofs, and for the rehearsals that follow each start of a worker.
 func (w *callTimer) awaitNoTasks(ctx context.Context) error {
-	w.Progress("%s: waiting for the first checks of the disks", w.farmSetup)
+	w.Progress("%s: waiting until the storage worker has no task", w.farmSetup)
 	lastBusy := time.Now()
 	return poll(ctx, func() (bool, error) {
 		if m := w.activations[0].metrics(ctx); len(m) == 0 || m.sum("activation_tasks_open") > 0 {
