@@ -206,12 +206,15 @@ func (m *WorkerName) Fields(c *protobuf.Coder) {
 type InviteRequest struct {
 	Name string `json:"name,omitzero"`
 	Role string `json:"role,omitzero"`
+	// DryRun only checks the request. The reply is empty.
+	DryRun bool `json:"dry_run,omitzero"`
 }
 
 // Fields implements protobuf.Message.
 func (m *InviteRequest) Fields(c *protobuf.Coder) {
 	protobuf.Single(c, protobuf.Field{Number: 1, Name: "name", MaxLen: 256}, &m.Name, protobuf.String)
 	protobuf.Single(c, protobuf.Field{Number: 2, Name: "role", MaxLen: 64}, &m.Role, protobuf.String)
+	protobuf.Single(c, protobuf.Field{Number: 3, Name: "dry_run"}, &m.DryRun, protobuf.Bool)
 }
 
 // Invitation lets a machine join as a worker, once.

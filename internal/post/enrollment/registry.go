@@ -64,19 +64,30 @@ func Open(dir string, caSeed []byte, now func() time.Time) (*Registry, error) {
 
 // Invite returns a token for a worker, and withdraws its last one. The worker's key stays valid until another joins.
 func (r *Registry) Invite(w Worker) (_ Token, expires time.Time, _ error) {
-	if err := w.validate(); err != nil {
-		return Token{}, expires, err
-	}
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	if r.list[w.Server].Revoked {
-		return Token{}, expires, ErrRevoked
+	if err := r.checkInvite(w); err != nil {
+		return Token{}, expires, err
 	}
 	token := newToken(r.currentCA().Cert)
 	entry := r.list.of(w)
 	entry.Invitation = token.id()
 	entry.InvitedUntil = r.now().Add(invitationLifetime)
 	return token, entry.InvitedUntil, r.store(w.String(), entry)
+}
+
+// CheckInvite returns the error with which Invite would refuse a worker.
+func (r *Registry) CheckInvite(w Worker) error {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	return r.checkInvite(w)
+}
+
+func (r *Registry) checkInvite(w Worker) error {
+	if r.list[w.Server].Revoked {
+		return ErrRevoked
+	}
+	return w.validate()
 }
 
 // Revoke voids the keys and the invitations of a server in all roles, and refuses new invitations. The server need not

@@ -19,6 +19,12 @@ import (
 // InviteWorker implements ActionService. The token is in the reply only, and neither in the audit nor in the log.
 func (s *Server) InviteWorker(ctx context.Context, r *pb.InviteWorkerRequest) (*pb.Change, error) {
 	role := cmp.Or(r.Role, pb.WorkerRole_WORKER_ROLE_STORAGE).Name()
+	if r.DryRun {
+		check := contract.InviteRequest{Name: r.Name, Role: role, DryRun: true}
+		if _, err := request(ctx, s.Node, contract.InviteWorker(), check); err != nil {
+			return nil, statusOf(err).Err()
+		}
+	}
 	enrolled, err := request(ctx, s.Node, contract.ListEnrollments(), contract.None{})
 	if err != nil {
 		return nil, statusOf(err).Err()

@@ -171,17 +171,25 @@ func (l *Listener) Invite(ctx context.Context, r contract.InviteRequest) (contra
 	if err := l.sync(ctx); err != nil { // an outdated entry could bring a replaced key back
 		return contract.Invitation{}, err
 	}
+	if r.DryRun {
+		return contract.Invitation{}, inviteError(r.Name, l.registry.CheckInvite(worker))
+	}
 	token, expires, err := l.registry.Invite(worker)
-	if errors.Is(err, enrollment.ErrRevoked) {
-		return contract.Invitation{}, bus.Errorf(bus.Conflict, "%s: %v", r.Name, err)
-	}
-	if errors.Is(err, enrollment.ErrName) || errors.Is(err, enrollment.ErrRole) {
-		return contract.Invitation{}, bus.Errorf(bus.BadRequest, "%v", err)
-	}
 	if err != nil {
-		return contract.Invitation{}, err
+		return contract.Invitation{}, inviteError(r.Name, err)
 	}
 	return contract.Invitation{Address: l.address(), Token: token.String(), Expires: expires}, l.sync(ctx)
+}
+
+// inviteError adds the bus's code to an error of the registry.
+func inviteError(name string, err error) error {
+	switch {
+	case errors.Is(err, enrollment.ErrRevoked):
+		return bus.Errorf(bus.Conflict, "%s: %v", name, err)
+	case errors.Is(err, enrollment.ErrName), errors.Is(err, enrollment.ErrRole):
+		return bus.Errorf(bus.BadRequest, "%v", err)
+	}
+	return err
 }
 
 // address returns where workers connect. By default, a listener on all interfaces has the name of this machine.

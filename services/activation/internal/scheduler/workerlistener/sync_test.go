@@ -123,6 +123,23 @@ func TestReplicas_AdmitAWorkerThatJoinedAnyOfThem(t *testing.T) {
 	require.ErrorContains(t, err, enrollment.ErrSpent.Error())
 }
 
+func TestInvite_DryRunIsRefusedLikeTheRequestAndChangesNothing(t *testing.T) {
+	c := newCluster(t)
+	at := c.start(t.TempDir())
+	require.NoError(t, at.Revoke(t.Context(), "stolen"))
+	for name, want := range map[string]bus.Code{"stolen": bus.Conflict, "not/a name": bus.BadRequest} {
+		_, err := at.Invite(t.Context(), contract.InviteRequest{Name: name, Role: contract.StorageRole, DryRun: true})
+		require.ErrorIs(t, err, want, name)
+	}
+
+	token := c.invite(at, "rack")
+	reply, err := at.Invite(t.Context(), contract.InviteRequest{Name: "rack", Role: contract.StorageRole, DryRun: true})
+	require.NoError(t, err)
+	require.Zero(t, reply)
+	_, err = c.join(at, token)
+	require.NoError(t, err)
+}
+
 func TestReplicas_RevocationCutsTheConnectionToAnother(t *testing.T) {
 	c := newCluster(t)
 	first, second := c.start(t.TempDir()), c.start(t.TempDir())
