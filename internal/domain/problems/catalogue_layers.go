@@ -117,8 +117,8 @@ var (
 		Diagnosis: "Check whether another node in the network has blocks in these layers, and read the consensus and " +
 			"state logs. After `blocks of lost layers are not stored`, the state service needs a newer backup or a " +
 			"checkpoint (`docs/operations/backups.md`).",
-		Resolution: "The node has found no sign that the whole network has paused. The consensus and state logs show " +
-			"what they are waiting for. If another node is missing the same blocks, the cause is not in this node.",
+		Resolution: "The consensus and state logs show what they are waiting for. If another node is missing the " +
+			"same blocks, the cause is not in this node.",
 	}
 	CatchingUp = &Problem{
 		Name: "CatchingUp", For: 30 * time.Minute, Severity: Warning, Transient: true,
