@@ -24,6 +24,10 @@ const maxReply = 32 << 20
 // an error if it does not. Nodes allow one ping in a minute.
 const pingAfter = 2 * time.Minute
 
+// FinalityHeader is in the replies of LayerService.List if the node reports only final layers as verified. go-spacemesh
+// and Smeshery 0.4.0 do not send it.
+const FinalityHeader = "smeshery-finality"
+
 // ErrAddress means that the address of a [Config] is malformed.
 var ErrAddress = errors.New("expected HOST:PORT, https://HOST or https://HOST:PORT")
 

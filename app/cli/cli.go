@@ -10,9 +10,9 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/smeshery/smeshery/app/cli/coins"
 	"github.com/smeshery/smeshery/app/cli/command"
 	"github.com/smeshery/smeshery/app/cli/terminal"
+	"github.com/smeshery/smeshery/client/coins"
 	"github.com/smeshery/smeshery/internal/platform/heap"
 )
 

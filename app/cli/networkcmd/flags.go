@@ -12,10 +12,10 @@ import (
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
-	"github.com/smeshery/smeshery/app/cli/coins"
 	"github.com/smeshery/smeshery/app/cli/command"
 	"github.com/smeshery/smeshery/app/config"
 	"github.com/smeshery/smeshery/app/launch"
+	"github.com/smeshery/smeshery/client/coins"
 	"github.com/smeshery/smeshery/internal/platform/literal"
 	"github.com/smeshery/smeshery/pkg/network"
 	"github.com/smeshery/smeshery/pkg/post"

@@ -2,17 +2,19 @@ package walletcmd
 
 import (
 	"context"
+	"errors"
 	"fmt"
+	"strings"
 	"time"
 
 	"github.com/spf13/cobra"
 
-	"github.com/smeshery/smeshery/app/cli/coins"
 	"github.com/smeshery/smeshery/app/cli/command"
 	"github.com/smeshery/smeshery/app/cli/liveview"
 	"github.com/smeshery/smeshery/app/cli/nodeapi"
 	"github.com/smeshery/smeshery/app/cli/terminal"
 	"github.com/smeshery/smeshery/client"
+	"github.com/smeshery/smeshery/client/coins"
 	"github.com/smeshery/smeshery/pkg/address"
 	"github.com/smeshery/smeshery/pkg/rewards"
 	"github.com/smeshery/smeshery/pkg/wire"
@@ -20,6 +22,9 @@ import (
 
 // callTimeout is for all calls except waiting for a layer.
 const callTimeout = 30 * time.Second
+
+// usualTimeout is for waiting, and lasts several layers.
+const usualTimeout = 30 * time.Minute
 
 func (f *walletFlags) withAPI() *walletFlags {
 	f.api = f.set.String("api", "",
@@ -34,18 +39,22 @@ func (f *walletFlags) withAccount() *walletFlags {
 	return f
 }
 
-func (f *walletFlags) withTransaction() *walletFlags {
+func (f *walletFlags) withGasPrice() *walletFlags {
 	f.gasPrice = f.set.Uint64("gas-price", coins.MinGasPrice, "`smidge` per unit of gas")
+	return f
+}
+
+func (f *walletFlags) withTransaction() *walletFlags {
 	f.yes = f.set.Bool("yes", false, "pay an unusually high fee without prompting")
 	f.wait = f.set.Bool("wait", true, "wait until the transaction is executed, and print its result")
-	f.timeout = f.set.Duration("timeout", 30*time.Minute, "maximum `time` to wait, which should be several layers")
-	return f.withAPI()
+	f.timeout = f.set.Duration("timeout", usualTimeout, "maximum `time` to wait, which should be several layers")
+	return f.withGasPrice().withAPI()
 }
 
 // dial connects to --api, or to the node of the data directory.
 func (f *walletFlags) dial(ctx context.Context) (*coins.Client, error) {
 	if *f.api != "" {
-		return coins.Dial(ctx, client.Config{Address: *f.api, TLS: f.tls})
+		return dialAPI(ctx, client.Config{Address: *f.api, TLS: f.tls})
 	}
 	if f.tls != (client.TLS{}) {
 		return nil, nodeapi.ErrTLSWithoutAPI
@@ -55,6 +64,19 @@ func (f *walletFlags) dial(ctx context.Context) (*coins.Client, error) {
 		return nil, err
 	}
 	return coins.New(ctx, conn, *f.dir)
+}
+
+func dialAPI(ctx context.Context, cfg client.Config) (*coins.Client, error) {
+	conn, err := client.New(cfg)
+	if err != nil {
+		return nil, fmt.Errorf("--api %s: %w", cfg.Address, err)
+	}
+	node, err := coins.New(ctx, conn, "--api "+cfg.Address)
+	usesTLS := strings.HasPrefix(cfg.Address, "https://") || cfg.TLS != client.TLS{}
+	if errors.Is(err, coins.ErrNoNode) && !usesTLS {
+		return nil, fmt.Errorf("%w; if it uses TLS, use --api https://%s", err, cfg.Address)
+	}
+	return node, err
 }
 
 func walletBalance(ui *terminal.UI) *cobra.Command {

@@ -8,9 +8,9 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/smeshery/smeshery/app/cli/coins"
 	"github.com/smeshery/smeshery/app/cli/command"
 	"github.com/smeshery/smeshery/app/cli/terminal"
+	"github.com/smeshery/smeshery/client/coins"
 	"github.com/smeshery/smeshery/pkg/address"
 	"github.com/smeshery/smeshery/pkg/rewards"
 	"github.com/smeshery/smeshery/pkg/signing"
@@ -66,11 +66,7 @@ type planner func(context.Context, *coins.Client, signing.WalletKey) (*coins.Tra
 
 // transact plans a transaction, shows its cost, and submits it. It prints its id and, with --wait, its result.
 func (f *walletFlags) transact(ctx context.Context, ui *terminal.UI, receiver string, plan planner) error {
-	pair, err := f.pair(ui)
-	if err != nil {
-		return err
-	}
-	key, err := pair.Key()
+	key, err := f.key(ui)
 	if err != nil {
 		return err
 	}

@@ -20,6 +20,7 @@ import (
 	"github.com/smeshery/smeshery/app/node/datadir"
 	"github.com/smeshery/smeshery/client"
 	"github.com/smeshery/smeshery/pkg/address"
+	"github.com/smeshery/smeshery/pkg/signing"
 	"github.com/smeshery/smeshery/pkg/wallet"
 )
 
@@ -27,7 +28,7 @@ import (
 func New(ui *terminal.UI) *cobra.Command {
 	return command.Parent(ui, "wallet", "manage accounts and send coins", "",
 		walletCreate(ui), walletShow(ui), walletAddress(ui), walletBalance(ui), walletSpawn(ui), walletSend(ui),
-		walletDrain(ui))
+		walletPay(ui), walletDrain(ui))
 }
 
 // walletFlags are the flags that wallet commands share.
@@ -245,4 +246,13 @@ func (f *walletFlags) pair(ui *terminal.UI) (*wallet.KeyPair, error) {
 			*f.account, english.Plural(len(s.Accounts), "account", ""))
 	}
 	return &s.Accounts[*f.account], nil
+}
+
+// key returns the secret key of --account.
+func (f *walletFlags) key(ui *terminal.UI) (signing.WalletKey, error) {
+	pair, err := f.pair(ui)
+	if err != nil {
+		return signing.WalletKey{}, err
+	}
+	return pair.Key()
 }

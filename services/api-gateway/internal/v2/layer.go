@@ -4,7 +4,10 @@ import (
 	"context"
 
 	pb "github.com/spacemeshos/api/release/go/spacemesh/v2alpha1"
+	"google.golang.org/grpc"
+	"google.golang.org/grpc/metadata"
 
+	"github.com/smeshery/smeshery/client"
 	"github.com/smeshery/smeshery/internal/domain/read/consensus"
 	"github.com/smeshery/smeshery/internal/platform/slicesx"
 	"github.com/smeshery/smeshery/internal/platform/store"
@@ -36,6 +39,7 @@ func (s *layerService) List(ctx context.Context, r *pb.LayerRequest) (*pb.LayerL
 	}); err != nil {
 		return nil, node.Failed(err)
 	}
+	_ = grpc.SetHeader(ctx, metadata.Pairs(client.FinalityHeader, "1")) // a call over JSON has no such header
 	return &pb.LayerList{Layers: layersOf(found, finality.Final)}, nil
 }
 

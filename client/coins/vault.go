@@ -189,7 +189,7 @@ func (d *Drain) Submit(ctx context.Context, s Step) (wire.TransactionID, error) 
 	if err != nil {
 		return wire.TransactionID{}, err
 	}
-	if err := (Cost{Fee: s.fee}).coveredBy(&owner); err != nil {
+	if err := (Cost{Fee: s.fee}).CoveredBy(owner.Pending); err != nil {
 		return wire.TransactionID{}, err
 	}
 	raw := slices.Clone(s.unsigned)

@@ -15,8 +15,8 @@ import (
 	"google.golang.org/grpc/codes"
 	"google.golang.org/grpc/status"
 
-	"github.com/smeshery/smeshery/app/cli/coins"
 	"github.com/smeshery/smeshery/client"
+	"github.com/smeshery/smeshery/client/coins"
 	"github.com/smeshery/smeshery/pkg/address"
 	"github.com/smeshery/smeshery/pkg/codec"
 	"github.com/smeshery/smeshery/pkg/network"
@@ -128,6 +128,14 @@ func (a accounts) List(ctx context.Context, r *pb.AccountRequest) (*pb.AccountLi
 	return a.ListAccounts(ctx, r)
 }
 
+func dial(ctx context.Context, address string) (*coins.Client, error) {
+	conn, err := client.New(client.Config{Address: address})
+	if err != nil {
+		return nil, err
+	}
+	return coins.New(ctx, conn, "--api "+address)
+}
+
 // serve runs a chain and connects to it.
 func serve(t *testing.T, key signing.WalletKey, balance uint64) (*chain, *coins.Client) {
 	p := network.Standalone()
@@ -144,7 +152,7 @@ func serve(t *testing.T, key signing.WalletKey, balance uint64) (*chain, *coins.
 	pb.RegisterTransactionServiceServer(server, list{c})
 	go func() { _ = server.Serve(l) }()
 	t.Cleanup(server.Stop)
-	client, err := coins.Dial(t.Context(), client.Config{Address: l.Addr().String()})
+	client, err := dial(t.Context(), l.Addr().String())
 	require.NoError(t, err)
 	t.Cleanup(client.Close)
 	return c, client
@@ -283,7 +291,7 @@ func TestSubmit_ResolvesAnUnknownOutcomeWithTheSameBytes(t *testing.T) {
 func TestDial_NodeUnavailable(t *testing.T) {
 	ctx, cancel := context.WithTimeout(t.Context(), 10*time.Second)
 	defer cancel()
-	_, err := coins.Dial(ctx, client.Config{Address: "127.0.0.1:1"})
+	_, err := dial(ctx, "127.0.0.1:1")
 	require.ErrorContains(t, err, "no node is running at --api 127.0.0.1:1")
 }
 

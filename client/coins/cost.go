@@ -1,6 +1,7 @@
 package coins
 
 import (
+	"errors"
 	"fmt"
 	"math/bits"
 
@@ -42,11 +43,14 @@ func (c Cost) Unusual() string {
 	}
 }
 
-// coveredBy returns an error unless an account can pay the cost.
-func (c Cost) coveredBy(from *Account) error {
-	if from.Pending < c.Fee || from.Pending-c.Fee < c.Amount {
-		return fmt.Errorf("insufficient funds: the account has %s, but %s and a fee of up to %s are required",
-			rewards.Coins(from.Pending), rewards.Coins(c.Amount), rewards.Coins(c.Fee))
+// ErrFunds means that an account cannot pay.
+var ErrFunds = errors.New("insufficient funds")
+
+// CoveredBy returns ErrFunds unless a balance is enough for the cost.
+func (c Cost) CoveredBy(balance uint64) error {
+	if balance < c.Fee || balance-c.Fee < c.Amount {
+		return fmt.Errorf("%w: the account has %s, but %s and a fee of up to %s are required",
+			ErrFunds, rewards.Coins(balance), rewards.Coins(c.Amount), rewards.Coins(c.Fee))
 	}
 	return nil
 }
