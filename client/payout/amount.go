@@ -80,21 +80,9 @@ func commonFormat(cells []string, usual *numberFormat) *numberFormat {
 // parse returns an amount in smidge.
 func (c amountColumn) parse(cell string) (uint64, error) {
 	number, unit := splitUnit(cell)
-	format := onlyFormat(cell)
 	switch {
-	case number == "" || format == nil && !decimalPoint.pattern.MatchString(number):
+	case number == "" || !decimalPoint.pattern.MatchString(number) && !decimalComma.pattern.MatchString(number):
 		return 0, fmt.Errorf("%w %.40q; expected a number such as 1.5, without a sign or an exponent", ErrAmount, cell)
-	case format != nil:
-	case !strings.ContainsAny(number, ".,"):
-		format = decimalPoint
-	case c.format != nil && strings.Contains(number, c.format.decimalMark):
-		// Only the smaller reading is ever taken from other rows, because the larger one pays 1,000 times as much.
-		format = c.format
-	default:
-		whole := strings.NewReplacer(".", "", ",", "").Replace(number)
-		return 0, fmt.Errorf("%w: %s is ambiguous; write either %s or %s0", ErrAmount, number, whole, number)
-	}
-	switch {
 	case unit == "" && c.unit == "":
 		return 0, fmt.Errorf("%w: %.40s has no unit; name the column amount_smh or amount_smidge", ErrAmount, number)
 	case unit == "":
@@ -102,9 +90,31 @@ func (c amountColumn) parse(cell string) (uint64, error) {
 	case c.unit != "" && unit != c.unit:
 		return 0, fmt.Errorf("%w: %.40q is in a column of %s", ErrAmount, cell, c.unit)
 	}
-	amount, err := coins.ParseAmount(format.plain(number) + unit)
+	plain, err := c.plain(number, unit)
+	if err != nil {
+		return 0, err
+	}
+	amount, err := coins.ParseAmount(plain + unit)
 	if err != nil {
 		return 0, fmt.Errorf("%w %.40q; expected SMH with at most nine decimals, or whole smidge", ErrAmount, cell)
 	}
 	return amount, nil
+}
+
+// plain is numberFormat.plain for a number that may fit both formats, such as 1,234.
+func (c amountColumn) plain(number, unit string) (string, error) {
+	if format := onlyFormat(number); format != nil {
+		return format.plain(number), nil
+	}
+	whole := decimalPoint.plain(strings.ReplaceAll(number, ".", ""))
+	switch isSmidge := unit == "smidge"; {
+	case !strings.ContainsAny(number, ".,"), isSmidge && !strings.HasSuffix(number, "000"): // smidge has no fractions
+		return whole, nil
+	case isSmidge:
+		return "", fmt.Errorf("%w: %s is ambiguous; write it without the mark", ErrAmount, number)
+	case c.format != nil && strings.Contains(number, c.format.decimalMark):
+		// Only the smaller reading is ever taken from other rows, because the larger one pays 1,000 times as much.
+		return c.format.plain(number), nil
+	}
+	return "", fmt.Errorf("%w: %s is ambiguous; write %s0 for a fraction, or else %s", ErrAmount, number, number, whole)
 }

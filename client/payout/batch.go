@@ -103,12 +103,12 @@ func (b *Batch) check(ctx context.Context) (err error) {
 	return err
 }
 
-// checkUnchanged requires that each recipient who may have got something is owed what they were owed then. Otherwise
-// a corrected amount or address would look like a new row.
+// checkUnchanged requires that each recipient who may have got something still has that row, and is not owed more than
+// then. Otherwise a corrected amount or address would look like a new row.
 func (b *Batch) checkUnchanged() error {
 	var first *transaction
 	for _, t := range b.ledger.byID {
-		isUnchanged := b.rows.keys[t.rowKey] && b.rows.totals[t.To] == t.Total
+		isUnchanged := b.rows.keys[t.rowKey] && b.rows.totals[t.To] <= t.Total
 		if t.Batch == b.cfg.Name && !isUnchanged && !t.hasFinallyFailed() && (first == nil || t.Nonce < first.Nonce) {
 			first = t
 		}
@@ -116,9 +116,10 @@ func (b *Batch) checkUnchanged() error {
 	if first == nil {
 		return nil
 	}
-	return fmt.Errorf("%w: %s to %s is already signed, and the rows for that address were %s in total; "+
-		"restore them, and pay any difference in a new batch",
-		ErrEdited, rewards.Coins(first.Amount), first.Recipient, rewards.Coins(first.Total))
+	return fmt.Errorf("%w: %s has signed %s to %s, whose rows were %s in total and are now %s; "+
+		"restore them and pay any difference later, or give another payout a new name",
+		ErrEdited, b.cfg.Name, rewards.Coins(first.Amount), first.Recipient, rewards.Coins(first.Total),
+		rewards.Coins(b.rows.totals[first.To]))
 }
 
 // note adds a record to the ledger. It reaches the disk with the next save of the journal.

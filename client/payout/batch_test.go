@@ -211,6 +211,30 @@ func TestOpen_StopsAfterALostJournalUntilTheUserDecides(t *testing.T) {
 	p.requirePaid(3)
 }
 
+func TestPreview_CountsRowsThatLookLikeEarlierPayments(t *testing.T) {
+	p := newPayer(t, 3)
+	all := p.Rows
+	p.Rows = all[:1]
+	p.requirePaid(1)
+	require.NoError(t, os.RemoveAll(p.JournalDir))
+	p.Name, p.Rows, p.FirstNonce = "second", all[1:2], new(uint64(2))
+	p.requireEnds(map[payout.State]int{payout.Final: 1})
+
+	p.Name, p.Rows, p.FirstNonce = "first", all, nil
+	batch, err := payout.Open(t.Context(), p.Config)
+	require.NoError(t, err)
+	defer batch.Close()
+	require.Equal(t, 2, batch.Preview().Lookalikes)
+}
+
+func TestRun_EndsWithoutTheRowsThatItHasNotReached(t *testing.T) {
+	p := newPayer(t, 0)
+	p.Rows = slices.Repeat([]payout.Row{{To: customer(1), Amount: 5}}, 310)
+	p.requireStops(1)
+	p.Rows = p.Rows[:300]
+	p.requirePaid(1)
+}
+
 func TestRun_StopsWhenAnotherProgramUsesTheAccount(t *testing.T) {
 	p := newPayer(t, 2)
 	p.node.do(func() { p.node.Skips = func(*spend) bool { return true } })

@@ -110,7 +110,11 @@ func (b *Batch) accept(unexplained *UnexplainedError, first uint64) error {
 			ErrFirstNonce, unexplained.UnknownTo)
 	}
 	for _, executed := range unexplained.Transactions {
+		recipient := address.Text(b.cfg.Node.HRP, executed.To)
 		if _, isRecipient := b.rows.totals[executed.To]; executed.Nonce < first || !isRecipient {
+			if err := b.note(record{Other: &otherRecord{Recipient: recipient, Amount: executed.Amount}}); err != nil {
+				return err
+			}
 			continue
 		}
 		row := rowKey{Batch: b.cfg.Name, To: executed.To, Amount: executed.Amount}
@@ -119,7 +123,7 @@ func (b *Batch) accept(unexplained *UnexplainedError, first uint64) error {
 		}
 		if !b.rows.keys[row] {
 			return fmt.Errorf("%w: nonce %d sends %s to %s, whose unpaid rows have no such amount", ErrFirstNonce,
-				executed.Nonce, rewards.Coins(executed.Amount), address.Text(b.cfg.Node.HRP, executed.To))
+				executed.Nonce, rewards.Coins(executed.Amount), recipient)
 		}
 		t, err := b.noteSigned(row, executed.Nonce, executed.GasPrice, executed.Raw)
 		if err != nil {

@@ -12,15 +12,19 @@ import (
 	"github.com/smeshery/smeshery/internal/platform/slicesx"
 	"github.com/smeshery/smeshery/internal/platform/textfile"
 	"github.com/smeshery/smeshery/pkg/address"
+	"github.com/smeshery/smeshery/pkg/rewards"
 )
 
-// maxTitleRows is the most rows that can precede the header.
-const maxTitleRows = 100
+const (
+	// maxTitleRows is the most rows that can precede the header.
+	maxTitleRows = 100
+	maxRowErrors = 10
+)
 
 var (
 	addressHeader = regexp.MustCompile(`(?i)^(address|recipient|to|coinbase)$`)
-	amountHeader  = regexp.MustCompile(`(?i)^(?:amount|total)(?:[ _-]*(?:in )?[(\[]?(smh|smidge)[)\]]?)?$`)
-	totalLabel    = regexp.MustCompile(`(?i)^(total|sum):?$`)
+	amountHeader  = regexp.MustCompile(`(?i)^amount(?:[ _-]*(?:in )?[(\[]?(smh|smidge)[)\]]?)?$`)
+	totalLabel    = regexp.MustCompile(`(?i)^((grand )?total|sum):?$`)
 
 	// These also match damaged addresses, and those of other networks.
 	addressCell = regexp.MustCompile(`^\w+1\w{30,}$`)
@@ -31,10 +35,10 @@ var (
 		"or only rows with an address and an amount such as 1.5SMH")
 )
 
-// ReadCSV reads the rows of a file as spreadsheets save it. hrp is the prefix of the network's addresses. A mistake in
-// a row is a [RowError].
+// ReadCSV reads the rows of a file as spreadsheets save it. hrp is the prefix of the network's addresses. The error has
+// a [RowError] for each of the first rows with a mistake.
 //
-// The header names one column address, recipient, to or coinbase, and one column amount or total, with the unit smh or
+// The header names one column address, recipient, to or coinbase, and one column amount, with the unit smh or
 // smidge unless each cell has one. Other columns are ignored. A file without a header has only those two columns.
 func ReadCSV(r io.Reader, hrp string) ([]Row, error) {
 	raw, err := textfile.ReadFrom(r, "the rows", textfile.Large)
@@ -159,18 +163,24 @@ func (t *table) rows() ([]Row, error) {
 	amounts := amountColumn{unit: t.unit, format: commonFormat(cells, usual)}
 	var rows []Row
 	var sum uint64
+	var mistakes []error
 	for i, l := range t.lines {
 		var row Row
 		var err error
 		if i == len(t.lines)-1 && t.isTotal(l) {
-			err = checkTotal(amounts, l.cell(t.amount), sum)
+			if len(mistakes) == 0 {
+				err = checkTotal(amounts, l.cell(t.amount), sum)
+			}
 		} else if row, err = t.row(l, amounts); err == nil {
 			rows = append(rows, row)
 			sum += row.Amount
 		}
-		if err != nil {
-			return nil, &RowError{Number: l.number, Err: err}
+		if err != nil && len(mistakes) < maxRowErrors {
+			mistakes = append(mistakes, &RowError{Number: l.number, Err: err})
 		}
+	}
+	if len(mistakes) > 0 {
+		return nil, errors.Join(mistakes...)
 	}
 	return rows, nil
 }
@@ -183,7 +193,7 @@ func (t *table) isTotal(l line) bool {
 func checkTotal(amounts amountColumn, cell string, sum uint64) error {
 	total, err := amounts.parse(cell)
 	if err == nil && total != sum {
-		return errors.New("the total is not the sum of the rows")
+		return fmt.Errorf("the total is %s, but the rows add up to %s", rewards.Coins(total), rewards.Coins(sum))
 	}
 	return err
 }
@@ -194,7 +204,14 @@ func (t *table) row(l line, amounts amountColumn) (row Row, err error) {
 		return row, fmt.Errorf("%d cells, expected %d; a cell that contains %q needs quotes",
 			len(l.cells), t.width, t.Comma)
 	}
-	if row.To, err = address.Parse(t.hrp, l.cell(t.address)); err != nil {
+	hidesRows := func(cell string) bool { return strings.Contains(cell, "\n") && addressPart.MatchString(cell) }
+	if slices.ContainsFunc(l.cells, hidesRows) {
+		return row, errors.New("a quote makes the following lines, with their addresses, part of one cell")
+	}
+	switch row.To, err = address.Parse(t.hrp, l.cell(t.address)); {
+	case errors.Is(err, address.ErrBech32): // its text suggests a checksum that would make a mistyped address valid
+		return row, fmt.Errorf("%.80q is not an address, or has a typo", l.cell(t.address))
+	case err != nil:
 		return row, fmt.Errorf("address %.80q: %w", l.cell(t.address), err)
 	}
 	row.Amount, err = amounts.parse(l.cell(t.amount))

@@ -21,7 +21,7 @@ func readCSV(text string) ([]payout.Row, error) {
 var sameRows = []string{
 	"address,amount_smh\n$A,1234.5\n$B,0.125\n",
 	"\ufeffAddress;Amount (SMH)\r\n$A;1234,5\r\n$B;0,125",
-	"sep=;\nPayout \"January\", final;;\n;;\nname;to;total_smh;\nAda;$A;1.234,50;\n;;;\n\nBob;$B;0,125;\n",
+	"sep=;\nPayout \"January\", final;;\n;;\nname;to;amount_smh;\nAda;$A;1.234,50;\n;;;\n\nBob;$B;0,125;\n",
 	"recipient\tnote\tamount\r$A\t\t1 234.5 SMH\r$B\tx\t125000000smidge\r",
 	"address, amount_smidge\n$A, \"1,234,500,000,000\"\n $B\u00a0,125000000\nTotal,1234625000000\n",
 	"January\n$A,1234.5SMH\n$B,.125smh\n",
@@ -48,30 +48,39 @@ func TestReadCSV_TakesADecimalMarkFromTheFile(t *testing.T) {
 	}
 }
 
+func TestReadCSV_SmidgeHasNoFractions(t *testing.T) {
+	rows, err := readCSV("to;amount_smidge\n$A;1,500\n$B;1.500")
+	require.NoError(t, err)
+	require.Equal(t, []uint64{1500, 1500}, []uint64{rows[0].Amount, rows[1].Amount})
+}
+
 func TestReadCSV_RefusesWithTheRow(t *testing.T) {
 	const comma, semicolon = "address,amount_smh\n", "address;amount_smh\n"
 	for text, want := range map[string]string{
-		semicolon + "$A;1\n\n$B;1,234":          "row 4: invalid amount: 1,234 is ambiguous; write either 1234 or",
-		semicolon + "$A;1.234":                  "row 2: invalid amount: 1.234 is ambiguous",
-		semicolon + "$A;0,5\n$B;1.234":          "row 3: invalid amount: 1.234 is ambiguous",
-		semicolon + "$A;0,5\n$B;":               `row 3: invalid amount ""`,
-		comma + "$A,0.5\n$B,\"1,234\"":          "row 3: invalid amount: 1,234 is ambiguous",
-		comma + "$A,1,5":                        "row 2: 3 cells, expected 2",
-		comma + "$A,1.5E+03":                    "row 2: invalid amount",
-		comma + "$A,-1":                         "row 2: invalid amount",
-		comma + "$A,0.0000000001":               "at most nine decimals",
-		comma + "$A,5smidge":                    "in a column of smh",
-		comma + "$A,1\n,1":                      `row 3: address ""`,
-		comma + "$A,1\n$B,1\nTotal,3":           "row 4: the total is not the sum",
-		comma + "$M,1":                          `row 2: address`,
-		"address,amount\n$A,1":                  "row 2: invalid amount: 1 has no unit",
-		"address,amount_smh,total_smh\n$A,1,2":  "row 1: several columns",
-		"who,what\n$A,1SMH":                     "expected a header",
-		"$A 1SMH\n$B,1SMH":                      "expected a header",
-		"$A,1\"SMH\n$B,1SMH":                    "expected a header",
-		"Ada,1SMH\n$B,1SMH":                     "expected a header",
-		"":                                      "expected a header",
-		comma + strings.Repeat("$A,1\n", 1e5+2): "at most 100000 rows",
+		semicolon + "$A;1\n\n$B;1,234":             "row 4: invalid amount: 1,234 is ambiguous; write 1,2340",
+		semicolon + "$A;1.234":                     "row 2: invalid amount: 1.234 is ambiguous",
+		semicolon + "$A;0,5\n$B;1.234":             "row 3: invalid amount: 1.234 is ambiguous",
+		semicolon + "$A;0,5\n$B;":                  `row 3: invalid amount ""`,
+		comma + "$A,0.5\n$B,\"1,234\"":             "row 3: invalid amount: 1,234 is ambiguous",
+		comma + "$A,1,5":                           "row 2: 3 cells, expected 2",
+		comma + "$A,1.5E+03":                       "row 2: invalid amount",
+		comma + "$A,-1":                            "row 2: invalid amount",
+		comma + "$A,0.0000000001":                  "at most nine decimals",
+		comma + "$A,5smidge":                       "in a column of smh",
+		comma + "$A,1\n,1":                         `row 3: "" is not an address`,
+		comma + "$A,1\n$B,1\nTotal,3":              "row 4: the total is 3 SMH, but the rows add up to 2 SMH",
+		comma + "$A,x\n$B,y":                       "exponent\nrow 3: invalid amount",
+		"to,amount_smidge\n$A,25.000":              "row 2: invalid amount: 25.000 is ambiguous",
+		"to,amount,note\n$A,1SMH,\"a\n$B,1SMH,b\"": "row 2: a quote makes the following lines",
+		comma + "$M,1":                             `row 2: address`,
+		"address,amount\n$A,1":                     "row 2: invalid amount: 1 has no unit",
+		"to,amount_smh,amount\n$A,1,2":             "row 1: several columns",
+		"who,what\n$A,1SMH":                        "expected a header",
+		"$A 1SMH\n$B,1SMH":                         "expected a header",
+		"$A,1\"SMH\n$B,1SMH":                       "expected a header",
+		"Ada,1SMH\n$B,1SMH":                        "expected a header",
+		"":                                         "expected a header",
+		comma + strings.Repeat("$A,1\n", 1e5+2):    "at most 100000 rows",
 	} {
 		_, err := readCSV(text)
 		require.ErrorContains(t, err, want, "%.80s", text)

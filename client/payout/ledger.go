@@ -21,6 +21,8 @@ type record struct {
 	Checked *checkedRecord `json:"checked,omitzero"`
 	// Accepted is a nonce below which the user has explained all.
 	Accepted uint64 `json:"accepted,omitzero,string"`
+	// Other is a payment that the user has explained, and that belongs to no batch in the journal.
+	Other *otherRecord `json:"other,omitzero"`
 	// Ended names a batch that has nothing more to sign or to wait for.
 	Ended string `json:"ended,omitzero"`
 }
@@ -35,6 +37,12 @@ type signedRecord struct {
 	GasPrice uint64     `json:"gas_price,string"`
 	ID       wallet.Hex `json:"id"`
 	Raw      []byte     `json:"raw"`
+}
+
+// otherRecord is what a payment has in common with a row.
+type otherRecord struct {
+	Recipient string `json:"to"`
+	Amount    uint64 `json:"amount,string"`
 }
 
 // finalRecord is the final outcome of a transaction. One that will never be executed has no layer.
@@ -76,6 +84,7 @@ type ledger struct {
 	open map[wire.TransactionID]*transaction
 	// isUnfinished has an entry for each batch that has begun.
 	isUnfinished map[string]bool
+	others       []otherRecord
 	checked      checkedRecord
 	accepted     uint64
 	// nextNonce is above all nonces that were signed.
@@ -118,6 +127,8 @@ func (l *ledger) apply(r record) (err error) {
 		delete(l.open, id)
 	case r.Checked != nil:
 		l.checked = *r.Checked
+	case r.Other != nil:
+		l.others = append(l.others, *r.Other)
 	case r.Ended != "":
 		l.isUnfinished[r.Ended] = false
 	}
@@ -131,6 +142,20 @@ func (l *ledger) success(row rowKey) *transaction {
 		return l.byRow[row][i]
 	}
 	return nil
+}
+
+// paidOutside returns the payments that are not part of a batch.
+func (l *ledger) paidOutside(batch string) map[otherRecord]bool {
+	all := make(map[otherRecord]bool)
+	for _, other := range l.others {
+		all[other] = true
+	}
+	for _, t := range l.byID {
+		if t.Batch != batch && !t.hasFinallyFailed() {
+			all[otherRecord{Recipient: t.Recipient, Amount: t.Amount}] = true
+		}
+	}
+	return all
 }
 
 // pending returns the best offer for each nonce from a first one on, in order. It leaves out rows that are paid.

@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"github.com/smeshery/smeshery/client/coins"
+	"github.com/smeshery/smeshery/pkg/address"
 	"github.com/smeshery/smeshery/pkg/vm"
 	"github.com/smeshery/smeshery/pkg/wire"
 )
@@ -95,6 +96,9 @@ type Preview struct {
 	Rows, Due int
 	// Repeats is the number of rows with the same recipient and amount as an earlier one. Each of them is paid.
 	Repeats int
+	// Lookalikes is the number of due rows with the recipient and the amount of a payment outside of this batch. They
+	// may show that this is an earlier batch under a new name.
+	Lookalikes int
 	// Cost is that of the due rows, if each needs one transaction.
 	Cost coins.Cost
 	// From is the paying account.
@@ -112,6 +116,7 @@ func (b *Batch) plan() (Preview, error) {
 		Rows: len(b.rows.sorted), Cost: coins.Cost{GasPrice: b.cfg.GasPrice}, From: b.chain.account.Address,
 		Balance: b.chain.account.Balance, HasFinality: b.chain.finality.IsReliable,
 	}
+	paid := b.ledger.paidOutside(b.cfg.Name)
 	for _, row := range b.rows.sorted {
 		if row.Repeat > 0 && row.Amount > 0 {
 			p.Repeats++
@@ -123,6 +128,9 @@ func (b *Batch) plan() (Preview, error) {
 		tx, err := b.spend(row.rowKey, b.nextNonce()+uint64(p.Due))
 		if err != nil {
 			return p, err
+		}
+		if paid[otherRecord{Recipient: address.Text(b.cfg.Node.HRP, row.To), Amount: row.Amount}] {
+			p.Lookalikes++
 		}
 		p.Due++
 		p.Cost.Amount += tx.Amount

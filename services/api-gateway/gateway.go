@@ -109,7 +109,9 @@ func (s *Service) selectServices() (err error) {
 			return err
 		}
 	}
-	forCommands := []string{ownAPI, "network_v2alpha1", "account_v2alpha1", "transaction_v2alpha1"}
+	forCommands := []string{
+		ownAPI, "network_v2alpha1", "node_v2alpha1", "layer_v2alpha1", "account_v2alpha1", "transaction_v2alpha1",
+	}
 	if s.selected[serve.Socket], err = s.catalogue.Choose(serve.Socket, forCommands); err != nil {
 		return err
 	}

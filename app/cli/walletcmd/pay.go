@@ -12,6 +12,7 @@ import (
 	"github.com/smeshery/smeshery/app/cli/command"
 	"github.com/smeshery/smeshery/app/cli/progress"
 	"github.com/smeshery/smeshery/app/cli/terminal"
+	"github.com/smeshery/smeshery/client/coins"
 	"github.com/smeshery/smeshery/client/payout"
 	"github.com/smeshery/smeshery/internal/platform/textfile"
 )
@@ -49,6 +50,9 @@ func (f *payFlags) run(ctx context.Context, ui *terminal.UI, path string) error 
 	if f.batch == "" {
 		return command.Usagef("name this payout with --batch, such as --batch epoch-42")
 	}
+	if *f.gasPrice < coins.MinGasPrice {
+		return command.Usagef("--gas-price must be at least %d", coins.MinGasPrice)
+	}
 	text, err := textfile.Read(path, textfile.Large)
 	if err != nil {
 		return err
@@ -69,7 +73,7 @@ func (f *payFlags) run(ctx context.Context, ui *terminal.UI, path string) error 
 	out := payOutput{ui: ui, hrp: cfg.Node.HRP, asJSON: *f.json}
 	err = f.pay(ctx, cfg, out)
 	if unexplained, ok := errors.AsType[*payout.UnexplainedError](err); ok {
-		return out.unexplained(unexplained)
+		return out.unexplained(unexplained, cfg.Rows)
 	}
 	return err
 }
@@ -114,9 +118,6 @@ func (f *payFlags) pay(ctx context.Context, cfg payout.Config, out payOutput) er
 	err = runWithBar(ctx, out.ui, batch)
 	if errors.Is(err, payout.ErrStalled) {
 		err = fmt.Errorf("%w; run the same command again to resume, with a higher --gas-price if blocks are full", err)
-	}
-	if ctx.Err() != nil {
-		return err
 	}
 	return out.report(preview, batch.Report(), err)
 }

@@ -1,6 +1,7 @@
 package walletcmd
 
 import (
+	"cmp"
 	"encoding/hex"
 	"errors"
 	"fmt"
@@ -10,6 +11,7 @@ import (
 	"github.com/dustin/go-humanize/english"
 
 	"github.com/smeshery/smeshery/app/cli/terminal"
+	"github.com/smeshery/smeshery/client/coins"
 	"github.com/smeshery/smeshery/client/payout"
 	"github.com/smeshery/smeshery/pkg/address"
 	"github.com/smeshery/smeshery/pkg/rewards"
@@ -27,7 +29,7 @@ func (o payOutput) preview(p payout.Preview) {
 	text := o.ui.ForText(o.asJSON).Stdout
 	fmt.Fprintf(text, "rows     %s, of which %s due\n",
 		humanize.Comma(int64(p.Rows)), english.Plural(p.Due, "is", "are"))
-	fmt.Fprintf(text, "total    %s\n", rewards.Coins(p.Cost.Amount))
+	fmt.Fprintf(text, "total    %s due\n", rewards.Coins(p.Cost.Amount))
 	fmt.Fprintf(text, "fees     at most %s, at a gas price of %d\n", rewards.Coins(p.Cost.Fee), p.Cost.GasPrice)
 	fmt.Fprintf(text, "from     %s\n", address.Text(o.hrp, p.From))
 	fmt.Fprintf(text, "balance  %s\n", rewards.Coins(p.Balance))
@@ -35,6 +37,16 @@ func (o payOutput) preview(p payout.Preview) {
 	if p.Repeats > 0 {
 		warnings = append(warnings, english.Plural(p.Repeats, "row repeats", "rows repeat")+
 			" the address and the amount of another; each row is paid")
+	}
+	if p.Lookalikes > 0 {
+		warnings = append(warnings, english.Plural(p.Lookalikes, "due row has", "due rows have")+
+			" the address and the amount of an earlier payment; check that this payout is really a new one")
+	}
+	if due := uint64(p.Due); due > 0 {
+		average := coins.Cost{Amount: p.Cost.Amount / due, Fee: p.Cost.Fee / due, GasPrice: p.Cost.GasPrice}
+		if why := average.Unusual(); why != "" {
+			warnings = append(warnings, "the fee of an average row is unusually high: "+why)
+		}
 	}
 	if !p.HasFinality {
 		warnings = append(warnings, "this node cannot tell when a payment is final, so no row will be reported as "+
@@ -122,16 +134,22 @@ func (o payOutput) printJSON(p payout.Preview, payments []payout.Payment) error 
 }
 
 // unexplained lists the transactions, and returns an error with the user's choices.
-func (o payOutput) unexplained(e *payout.UnexplainedError) error {
+func (o payOutput) unexplained(e *payout.UnexplainedError, rows []payout.Row) error {
+	numbers := make(map[payout.Row]string)
+	for _, row := range rows {
+		numbers[payout.Row{To: row.To, Amount: row.Amount}] = fmt.Sprint("row ", row.Number)
+	}
 	table := o.ui.ForText(o.asJSON).Table()
 	if len(e.Transactions) > 0 {
-		list := table.List("nonce", "layer", "amount", "result", terminal.Wide("address"), terminal.Wide("transaction"))
+		type wide = terminal.Wide
+		list := table.List("nonce", "layer", "amount", "result", "matches", wide("address"), wide("transaction"))
 		for _, t := range e.Transactions {
 			to, result := address.Text(o.hrp, t.To), "paid"
 			if !t.Success {
 				result = "failed"
 			}
-			list.Row(t.Nonce, uint32(t.Layer), rewards.Coins(t.Amount), result, to, idText(t.ID))
+			matches := cmp.Or(numbers[payout.Row{To: t.To, Amount: t.Amount}], "-")
+			list.Row(t.Nonce, uint32(t.Layer), rewards.Coins(t.Amount), result, matches, to, idText(t.ID))
 			list.Remark("to " + to)
 		}
 	}

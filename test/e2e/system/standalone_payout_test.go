@@ -51,7 +51,7 @@ func TestWallet_PaysEachRowOnceThroughKills(t *testing.T) {
 		}, flags...)
 	}
 	require.Contains(t, harness.Stdout(t, pay("--dry-run")...), "2,000, of which 2,000 are due\ntotal    2.001999 SMH")
-	harness.RequireRefusal(t, pay(), "--yes")
+	harness.RequireRefusal(t, pay("--api=", "--data-dir", s.Dir), "--yes") // through the socket
 	require.NoDirExists(t, journal)
 
 	for round := range kills {
