@@ -53,7 +53,8 @@ func (p *payer) runFor(polls int) (map[payout.State]int, error) {
 	}
 	defer batch.Close()
 	err = batch.Run(ctx, func(payout.Progress) {
-		if polls--; polls == 0 {
+		polls--
+		if polls == 0 {
 			cancel()
 		}
 	})
