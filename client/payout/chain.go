@@ -110,28 +110,32 @@ func (b *Batch) accept(unexplained *UnexplainedError, first uint64) error {
 			ErrFirstNonce, unexplained.UnknownTo)
 	}
 	for _, executed := range unexplained.Transactions {
-		recipient := address.Text(b.cfg.Node.HRP, executed.To)
-		if _, isRecipient := b.rows.totals[executed.To]; executed.Nonce < first || !isRecipient {
-			if err := b.note(record{Other: &otherRecord{Recipient: recipient, Amount: executed.Amount}}); err != nil {
-				return err
-			}
-			continue
-		}
-		row := rowKey{Batch: b.cfg.Name, To: executed.To, Amount: executed.Amount}
-		for b.ledger.success(row) != nil {
-			row.Repeat++
-		}
-		if !b.rows.keys[row] {
-			return fmt.Errorf("%w: nonce %d sends %s to %s, whose unpaid rows have no such amount", ErrFirstNonce,
-				executed.Nonce, rewards.Coins(executed.Amount), recipient)
-		}
-		t, err := b.noteSigned(row, executed.Nonce, executed.GasPrice, executed.Raw)
-		if err != nil {
+		if err := b.acceptTransaction(executed, first); err != nil {
 			return err
 		}
-		t.result = &executed.Result
 	}
 	return b.note(record{Accepted: unexplained.Next})
+}
+
+func (b *Batch) acceptTransaction(executed coins.Executed, first uint64) error {
+	recipient := address.Text(b.cfg.Node.HRP, executed.To)
+	if _, isRecipient := b.rows.totals[executed.To]; executed.Nonce < first || !isRecipient {
+		return b.note(record{Other: &otherRecord{Recipient: recipient, Amount: executed.Amount}})
+	}
+	row := rowKey{Batch: b.cfg.Name, To: executed.To, Amount: executed.Amount}
+	for b.ledger.success(row) != nil {
+		row.Repeat++
+	}
+	if !b.rows.keys[row] {
+		return fmt.Errorf("%w: nonce %d sends %s to %s, whose unpaid rows have no such amount",
+			ErrFirstNonce, executed.Nonce, rewards.Coins(executed.Amount), recipient)
+	}
+	t, err := b.noteSigned(row, executed.Nonce, executed.GasPrice, executed.Raw)
+	if err != nil {
+		return err
+	}
+	t.result = &executed.Result
+	return nil
 }
 
 // settle notes the outcomes up to the account's last final transaction. Nonces never go back, so a transaction below
@@ -146,22 +150,27 @@ func (b *Batch) settle(ctx context.Context) error {
 		}
 	}
 	if c.finality.IsReliable {
-		for _, t := range b.ledger.open {
-			if t.Nonce >= last.Nonce {
-				continue
-			}
-			if err := b.settleTransaction(ctx, t); err != nil {
-				return err
-			}
-		}
-		if last.Nonce > b.ledger.checked.Nonce && last.Layer > b.ledger.checked.Layer {
-			if err := b.note(record{Checked: &last}); err != nil {
-				return err
-			}
+		if err := b.settleBelow(ctx, last); err != nil {
+			return err
 		}
 	}
 	c.passed = max(c.passed, last.Nonce)
 	c.since = last.Layer
+	return nil
+}
+
+func (b *Batch) settleBelow(ctx context.Context, last checkedRecord) error {
+	for _, t := range b.ledger.open {
+		if t.Nonce >= last.Nonce {
+			continue
+		}
+		if err := b.settleTransaction(ctx, t); err != nil {
+			return err
+		}
+	}
+	if last.Nonce > b.ledger.checked.Nonce && last.Layer > b.ledger.checked.Layer {
+		return b.note(record{Checked: &last})
+	}
 	return nil
 }
 

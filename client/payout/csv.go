@@ -55,6 +55,9 @@ func ReadCSV(r io.Reader, hrp string) ([]Row, error) {
 		case err != nil:
 			return nil, err
 		case found:
+			if err := t.readLines(); err != nil {
+				return nil, err
+			}
 			return t.rows()
 		}
 	}
@@ -141,20 +144,24 @@ func (t *table) readHeader(l line) error {
 	return nil
 }
 
-// rows reads the rest of the file.
-func (t *table) rows() ([]Row, error) {
+// readLines reads the rest of the file.
+func (t *table) readLines() error {
 	for {
 		l, err := t.next()
-		if errors.Is(err, io.EOF) {
-			break
-		} else if err != nil {
-			return nil, err
-		}
-		if len(t.lines) > MaxRows { // one more may be the total
-			return nil, fmt.Errorf("a batch has at most %d rows", MaxRows)
+		switch {
+		case errors.Is(err, io.EOF):
+			return nil
+		case err != nil:
+			return err
+		case len(t.lines) > MaxRows: // one more may be the total
+			return fmt.Errorf("a batch has at most %d rows", MaxRows)
 		}
 		t.lines = append(t.lines, l)
 	}
+}
+
+// rows returns the payments in the lines.
+func (t *table) rows() ([]Row, error) {
 	var usual *numberFormat
 	if t.Comma == ',' { // spreadsheets with a decimal comma use another delimiter
 		usual = decimalPoint

@@ -1,6 +1,7 @@
 package payout
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -33,21 +34,10 @@ func (b *Batch) Run(ctx context.Context, show func(Progress)) error {
 	if err := b.preview.Cost.CoveredBy(b.preview.Balance); err != nil {
 		return err
 	}
-	var refusals int
-	var reached uint64
-	lastAdvance := time.Now()
+	limits := runLimits{timeout: b.cfg.Timeout, lastAdvance: time.Now()}
 	for {
 		err := b.step(ctx)
-		if err == nil {
-			refusals = 0
-		} else if errors.Is(err, coins.ErrRefused) {
-			refusals++
-		}
-		_, isTemporary := errors.AsType[deliveryError](err)
-		switch {
-		case ctx.Err() != nil:
-			return ctx.Err()
-		case refusals >= maxRefusals, err != nil && !isTemporary && !errors.Is(err, coins.ErrUnavailable):
+		if err := cmp.Or(ctx.Err(), limits.checkError(err)); err != nil {
 			return err
 		}
 		progress := b.progress(err)
@@ -57,16 +47,46 @@ func (b *Batch) Run(ctx context.Context, show func(Progress)) error {
 		if err == nil && progress.Ended == progress.Rows {
 			return b.end()
 		}
-		if now := b.chain.used + b.chain.passed; now > reached {
-			reached, lastAdvance = now, time.Now()
-		}
-		if b.cfg.Timeout > 0 && time.Since(lastAdvance) > b.cfg.Timeout {
-			return errors.Join(fmt.Errorf("%w: no payment has advanced for %v", ErrStalled, b.cfg.Timeout), err)
+		if stalled := limits.checkAdvance(b.chain.used + b.chain.passed); stalled != nil {
+			return errors.Join(stalled, err)
 		}
 		if err := actor.Sleep(ctx, min(b.cfg.Node.LayerDuration/6, maxPollInterval)); err != nil {
 			return err
 		}
 	}
+}
+
+// runLimits decides when a run gives up.
+type runLimits struct {
+	timeout     time.Duration
+	refusals    int
+	reached     uint64
+	lastAdvance time.Time
+}
+
+// checkError returns the error of a step, unless the step is worth repeating.
+func (l *runLimits) checkError(err error) error {
+	if err == nil {
+		l.refusals = 0
+	} else if errors.Is(err, coins.ErrRefused) {
+		l.refusals++
+	}
+	_, isDelivery := errors.AsType[deliveryError](err)
+	if l.refusals < maxRefusals && (isDelivery || errors.Is(err, coins.ErrUnavailable)) {
+		return nil
+	}
+	return err
+}
+
+// checkAdvance returns ErrStalled if a position has not grown for too long.
+func (l *runLimits) checkAdvance(position uint64) error {
+	if position > l.reached {
+		l.reached, l.lastAdvance = position, time.Now()
+	}
+	if l.timeout > 0 && time.Since(l.lastAdvance) > l.timeout {
+		return fmt.Errorf("%w: no payment has advanced for %v", ErrStalled, l.timeout)
+	}
+	return nil
 }
 
 func (b *Batch) progress(obstacle error) Progress {
@@ -88,13 +108,21 @@ func (b *Batch) end() error {
 
 // step reads the outcomes, and then submits in the order of the nonces. It stops at the first error, because a later
 // transaction would overtake that one.
-func (b *Batch) step(ctx context.Context) (err error) {
+func (b *Batch) step(ctx context.Context) error {
 	if err := b.refresh(ctx, nil); err != nil {
 		return err
 	}
 	if err := b.journal.save(); err != nil {
 		return err
 	}
+	if err := b.submitPending(ctx); err != nil {
+		return err
+	}
+	return b.submitUnpaid(ctx)
+}
+
+// submitPending gives the node the transactions that it lacks, and replaces those with a lower gas price.
+func (b *Batch) submitPending(ctx context.Context) (err error) {
 	for _, t := range b.ledger.pending(b.chain.used) {
 		if t.Batch == b.cfg.Name && t.GasPrice < b.cfg.GasPrice {
 			if t, err = b.sign(t.rowKey, t.Nonce); err != nil {
@@ -107,6 +135,10 @@ func (b *Batch) step(ctx context.Context) (err error) {
 			}
 		}
 	}
+	return nil
+}
+
+func (b *Batch) submitUnpaid(ctx context.Context) error {
 	for _, row := range b.rows.sorted {
 		if b.nextNonce()-b.chain.used >= maxPending {
 			break
