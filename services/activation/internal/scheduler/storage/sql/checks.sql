@@ -19,29 +19,39 @@ WITH proving AS MATERIALIZED (
 	FROM disks
 	WHERE present
 		AND coalesce(status->>'error', '') = ''
+		AND name = ANY (@disks::text[])
+		AND starts_with(place, @place_prefix)
+		-- No proof or rehearsal needs the disk.
+		AND name NOT IN (SELECT disk FROM proving WHERE disk IS NOT NULL)
+), due AS NOT MATERIALIZED (
+	SELECT node_id, used, disk, place, dir, sampled_at
+	FROM copies AS c
+	WHERE complete
+		-- A regular sample could miss known wrong labels, and would then make us forget them.
+		AND (sampled_at = '-infinity' OR @interval_ms > 0 AND wrong = '{}')
+		-- Without regular samples, a copy is sampled only in order to choose among several.
+		AND (@interval_ms > 0 OR EXISTS (SELECT FROM copies WHERE node_id = c.node_id AND NOT used))
+		-- The copy has no open check or repair.
+		AND NOT EXISTS (
+			SELECT FROM tasks
+			WHERE kind IN ('PostCheck', 'PostRepair')
+				AND node_id = c.node_id
+				AND state IN ('waiting', 'running')
+				AND coalesce((target_place, target_dir) = (c.place, c.dir), c.used))
+), candidates AS (
+	-- Only the first copy of each disk is read, because all copies of a new farm are due at once.
+	SELECT first.*
+	FROM available AS a, LATERAL (
+		SELECT * FROM due
+		WHERE (disk, place) = (a.disk, a.place)
+			AND sampled_at < a.horizon - @interval_ms::bigint * interval '1 millisecond'
+		ORDER BY sampled_at
+		LIMIT 1) AS first
+	UNION ALL
+	-- Among copies without a sample, a choice waits for the unused ones.
+	SELECT due.* FROM due JOIN available USING (disk, place) WHERE NOT used AND sampled_at = '-infinity'
 )
-SELECT node_id, used, disk, place, dir
-FROM copies AS c
-JOIN available USING (disk, place)
-WHERE disk = ANY (@disks::text[])
-	AND starts_with(place, @place_prefix)
-	AND complete
-	AND sampled_at < horizon - @interval_ms::bigint * interval '1 millisecond'
-	-- A regular sample could miss known wrong labels, and would then make us forget them.
-	AND (sampled_at = '-infinity' OR @interval_ms > 0 AND wrong = '{}')
-	-- Without regular samples, a copy is sampled only in order to choose among several.
-	AND (@interval_ms > 0 OR EXISTS (SELECT FROM copies WHERE node_id = c.node_id AND NOT used))
-	-- No proof or rehearsal needs the disk.
-	AND disk NOT IN (SELECT disk FROM proving WHERE disk IS NOT NULL)
-	-- The copy has no open check or repair.
-	AND NOT EXISTS (
-		SELECT FROM tasks
-		WHERE kind IN ('PostCheck', 'PostRepair')
-			AND node_id = c.node_id
-			AND state IN ('waiting', 'running')
-			AND coalesce((target_place, target_dir) = (c.place, c.dir), c.used))
-ORDER BY sampled_at, used
-LIMIT 1
+SELECT node_id, used, disk, place, dir FROM candidates ORDER BY sampled_at, used LIMIT 1
 
 -- name: delete_task
 DELETE FROM tasks WHERE id = $1
