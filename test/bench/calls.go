@@ -119,16 +119,23 @@ func (w *callTimer) awaitWorker(ctx context.Context) error {
 	return poll(ctx, func() (bool, error) { return w.prover.logged("post-worker ready") > 0, nil })
 }
 
-// awaitNoTasks waits for the initial proofs, and for the rehearsals that follow each start of a worker.
+// awaitNoTasks waits for the initial proofs, the first sample of each copy, and the rehearsals that follow each start
+// of a worker. Samples are too short to be seen as open tasks.
 func (w *callTimer) awaitNoTasks(ctx context.Context) error {
 	w.Progress("%s: waiting until the storage worker has no task", w.farmSetup)
-	lastBusy := time.Now()
-	return poll(ctx, func() (bool, error) {
-		if m := w.activations[0].metrics(ctx); len(m) == 0 || m.sum("activation_tasks_open") > 0 {
-			lastBusy = time.Now()
+	var events float64
+	for lastEvent := time.Now(); time.Since(lastEvent) < patience; {
+		if err := actor.Sleep(ctx, 2*contract.WorkerTimeout); err != nil { // the node counts its tasks that often
+			return err
 		}
-		return time.Since(lastBusy) > 2*contract.WorkerTimeout, nil // the node counts its tasks that often
-	})
+		m := w.activations[0].metrics(ctx)
+		if now := m.sum("activation_tasks_total"); now != events {
+			events, lastEvent = now, time.Now()
+		} else if len(m) > 0 && m.sum("activation_tasks_open") == 0 {
+			return nil
+		}
+	}
+	return errPatience
 }
 
 // restart replaces a process by a new one with the same arguments.
