@@ -12,6 +12,7 @@ import (
 
 	"github.com/smeshery/smeshery/internal/contract"
 	"github.com/smeshery/smeshery/internal/platform/actor"
+	"github.com/smeshery/smeshery/pkg/network"
 )
 
 const (
@@ -48,6 +49,8 @@ func Calls(ctx context.Context, o FarmOptions) (table string, _ error) {
 		for i, identities := range o.Identities {
 			setup := farmSetup{
 				program: smeshery, identities: identities, layer: o.Layer, disks: identities / identitiesPerDisk,
+				// In a short epoch, rehearsals would leave the disks no idle time.
+				layersPerEpoch: int(network.Testnet().LayersPerEpoch),
 			}
 			t := &trial{FarmOptions: &o, farmSetup: setup, dir: filepath.Join(dir, fmt.Sprint(i+1))}
 			column, err := t.timeCalls(ctx)

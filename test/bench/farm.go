@@ -42,8 +42,9 @@ type farmSetup struct {
 	program    string
 	identities int
 	// replicas is the number of processes of activation; 0 if the node is one process.
-	replicas int
-	layer    time.Duration
+	replicas       int
+	layer          time.Duration
+	layersPerEpoch int
 	// disks is the number of directories that have the PoST data; 0 is one.
 	disks int
 }
@@ -51,7 +52,7 @@ type farmSetup struct {
 // setups returns all that are to be measured, those of one size in a row.
 func (o *FarmOptions) setups() (all []farmSetup) {
 	for _, identities := range o.Identities {
-		ours := farmSetup{program: smeshery, identities: identities, layer: o.Layer}
+		ours := farmSetup{program: smeshery, identities: identities, layer: o.Layer, layersPerEpoch: farmLayersPerEpoch}
 		if o.GoSpacemesh != "" {
 			theirs := ours
 			theirs.program = goSpacemesh

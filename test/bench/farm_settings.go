@@ -32,7 +32,7 @@ func (s farmSetup) preparation() time.Duration {
 	return max(needed-s.epoch()/2, 0)
 }
 
-func (s farmSetup) epoch() time.Duration { return farmLayersPerEpoch * s.layer }
+func (s farmSetup) epoch() time.Duration { return time.Duration(s.layersPerEpoch) * s.layer }
 
 func (s farmSetup) usesDataset() bool { return s.identities >= datasetIdentities }
 
@@ -46,7 +46,7 @@ func (s farmSetup) networkSettings() settings {
 		"preset": network.FastnetName,
 
 		"main.layer-duration":   s.layer,
-		"main.layers-per-epoch": farmLayersPerEpoch,
+		"main.layers-per-epoch": s.layersPerEpoch,
 		"main.tick-size":        1000,
 
 		"hare3.committee":             mainnet.Hare3.Upgrade.Size,
