@@ -25,6 +25,10 @@ func main() { os.Exit(run()) }
 // run returns the exit code, which has the same meanings as in smeshery.
 func run() int {
 	heap.Tune()
+	// The measured nodes would inherit these, and so not run with their defaults.
+	for _, name := range []string{"GOGC", "GOMEMLIMIT"} {
+		_ = os.Unsetenv(name) // it fails only for a malformed name
+	}
 	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt, syscall.SIGTERM)
 	defer stop()
 	context.AfterFunc(ctx, stop) // a second signal kills the process
