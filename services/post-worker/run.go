@@ -38,8 +38,9 @@ func (s *Service) Run(ctx context.Context) error {
 	work.Spawn(func() { s.follow(ctx) })
 	for _, l := range s.lanes {
 		work.Spawn(func() {
-			if l.kind == contract.PostInit || l.kind == contract.PostDelete {
-				// These tasks wait until all disks are announced, because any of them may have the identity's data.
+			if l.kind == contract.PostInit || l.kind == contract.PostDelete || l.kind == contract.PostRehearse {
+				// These tasks wait until all disks are announced, because any of them may have the identity's data,
+				// and each new one would have all others rehearse again.
 				s.awaitDisks(ctx)
 			}
 			s.runLane(ctx, background, l)

@@ -9,6 +9,7 @@ import (
 	"maps"
 	"path/filepath"
 	"slices"
+	"strings"
 	"syscall"
 
 	"github.com/smeshery/smeshery/internal/contract"
@@ -174,8 +175,10 @@ func (d *disk) has(dir postdata.Dir) bool {
 
 // isOnOtherDisk reports whether a directory is on another disk of the worker, which finds it by itself.
 func (d *disk) isOnOtherDisk(dir postdata.Dir) bool {
-	nearest, err := append(postdata.Roots{d.Path}, d.otherDisks()...).Dir(dir.String())
-	here, _ := postdata.Roots{d.Path}.Dir(dir.String())
+	path := dir.String()
+	candidates := slices.DeleteFunc(d.otherDisks(), func(root string) bool { return !strings.HasPrefix(path, root) })
+	nearest, err := append(postdata.Roots{d.Path}, candidates...).Dir(path)
+	here, _ := postdata.Roots{d.Path}.Dir(path)
 	return err == nil && nearest != here
 }
 

@@ -126,15 +126,29 @@ func MountsOf(path string) []Mount { return kernel("/").mountsOf(path) }
 // unescape decodes a path of /proc/self/mountinfo.
 var unescape = strings.NewReplacer(`\040`, " ", `\011`, "\t", `\012`, "\n", `\134`, `\`)
 
-func (k kernel) mountsOf(path string) []Mount {
-	return slices.DeleteFunc(k.mounts(), func(m Mount) bool { return !isWithin(m.Point, path) })
+func (k kernel) mountsOf(path string) (found []Mount) {
+	for _, m := range k.mounts() {
+		if isWithin(m.Point, path) {
+			found = append(found, m)
+		}
+	}
+	return found
 }
 
 func isWithin(dir, path string) bool {
-	return strings.HasPrefix(path+"/", strings.TrimSuffix(dir, "/")+"/")
+	rest, hasPrefix := strings.CutPrefix(path, strings.TrimSuffix(dir, "/"))
+	return hasPrefix && (rest == "" || rest[0] == '/')
 }
 
-func (k kernel) mounts() (mounts []Mount) {
+// mounts returns the table of mounts, which must not be changed.
+func (k kernel) mounts() []Mount {
+	if k == "/" {
+		return ownMounts.get()
+	}
+	return k.readMounts()
+}
+
+func (k kernel) readMounts() (mounts []Mount) {
 	table, _ := os.ReadFile(k.path("proc/self/mountinfo")) // only Linux has it
 	for line := range strings.Lines(string(table)) {
 		// A line is "ID PARENT DEVICE ROOT MOUNTPOINT ... - TYPE SOURCE OPTIONS".

@@ -45,6 +45,7 @@ var testedRetention = map[string][]string{
 // untimedRetention is by the reason why the duration of layers and epochs does not matter.
 var untimedRetention = map[string][]string{
 	"a lease expires, but its row is never deleted": {"internal/platform/lease:DefaultTTL"},
+	"It is a cache that is filled again on demand.": {"internal/platform/hostos:mountTableTTL"},
 	"It counts epochs or layers, by the protocol or by a setting.": {
 		"pkg/atx/atxcache:Evict", "pkg/beacon:evict", "pkg/tortoise:evict", "services/consensus/internal/engine:evict",
 		"services/activation/internal/db:atx_chunks",

@@ -207,8 +207,8 @@ WITH other_disks AS (
 	FROM disks
 	WHERE starts_with(place, @place_prefix)
 		AND (name, place) <> (@disk, @place)
-), other_copies AS (
-	SELECT c.node_id FROM other_disks AS d JOIN copies AS c ON (c.disk, c.place) = (d.name, d.place)
+), other_copies AS NOT MATERIALIZED (
+	SELECT node_id FROM copies WHERE starts_with(place, @place_prefix) AND (disk, place) <> (@disk, @place)
 	UNION ALL
 	SELECT node_id FROM copies WHERE (disk, place) = (@disk, @place) AND node_id = ANY (@pending::bytea[])
 )
