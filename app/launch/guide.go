@@ -16,6 +16,7 @@ import (
 	"github.com/smeshery/smeshery/internal/platform/shell"
 	"github.com/smeshery/smeshery/pkg/post"
 	"github.com/smeshery/smeshery/pkg/rewards"
+	"github.com/smeshery/smeshery/services/bootstrap"
 )
 
 // Summary describes the network and its first dates.
@@ -191,9 +192,23 @@ func (g *guide) secondMachine() {
 		return
 	}
 	bootnode := len(s.Bootnodes) - 1
-	g.step("Copy the network's directory to "+s.SecondHost+", and start the second node with services there:",
+	g.step("The machine "+s.SecondHost+" needs only its own keys and the bootstrap key. Pack its files:",
+		"(umask 077 && tar -C "+shell.Path(g.from)+" -cf second-host.tar", strings.Join(g.secondFiles(), " ")+")")
+	g.step("Unpack them there, in a directory with the same path, and start the second node with services:",
 		g.run(SecondPoET, bootnode)+smeshingFlags, "--p2p-key-file "+shell.Path(BootnodeKey(g.from, bootnode)),
 		g.poetFlags(len(s.PoETs)-1), "--bootstrap-listener "+listener(s.mirrors[0], bootstrapPort))
+}
+
+// secondFiles returns the files that the second machine needs, relative to the directory of the network.
+func (n *Network) secondFiles() []string {
+	files := []string{
+		ConfigFile, valuesFile, secondFile, BootnodeKey("", len(n.services.Bootnodes)-1), PoETKey("", SecondPoET),
+		filepath.Join(KeysDir, bootstrap.KeyName),
+	}
+	if n.services.Certifier {
+		files = append(files, certifierPublicKeyFile)
+	}
+	return files
 }
 
 func (g *guide) chart() {

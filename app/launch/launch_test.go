@@ -6,6 +6,7 @@ import (
 	"io/fs"
 	"os"
 	"path/filepath"
+	"regexp"
 	"strings"
 	"testing"
 	"time"
@@ -113,6 +114,22 @@ func TestCreate_SecondHostHasEveryService(t *testing.T) {
 	require.Contains(t, string(n.read(t, "values.yaml")), "http://b.example:10021")
 	require.NotContains(t, string(n.read(t, servicesFile)), SecondPoET)
 	require.Regexp(t, `(?s)advertise: /dns4/b.example/tcp/7514.*second: \{\}`, string(n.read(t, secondFile)))
+}
+
+func TestGuide_PacksOnlyWhatTheSecondHostUses(t *testing.T) {
+	o := options(t)
+	o.Services = Services{Host: "a.example", SecondHost: "b.example", Certifier: true}
+	n, _ := create(t, o)
+	_, steps, _ := strings.Cut(n.Guide("."), "Pack its files:")
+	pack, start, _ := strings.Cut(steps, "Unpack them")
+	start, _, _ = strings.Cut(start, "A member joins")
+	path := regexp.MustCompile(`[\w/-]+\.(?:key|json|pub)\b`)
+	require.Subset(t, path.FindAllString(pack, -1), path.FindAllString(start, -1))
+	require.Equal(t, []string{"keys/bootnode-1.key", "keys/poet-second.key", "keys/bootstrap.key"},
+		regexp.MustCompile(`keys/\S+\.key`).FindAllString(pack, -1))
+	for _, file := range n.secondFiles() {
+		require.FileExists(t, filepath.Join(n.dir, file))
+	}
 }
 
 func TestCreate_ScalesTimesThatAreNotSet(t *testing.T) {
