@@ -14,6 +14,7 @@ import (
 	"github.com/smeshery/smeshery/internal/domain/backup"
 	"github.com/smeshery/smeshery/internal/domain/keyfile"
 	"github.com/smeshery/smeshery/internal/domain/records"
+	"github.com/smeshery/smeshery/internal/domain/tags"
 	"github.com/smeshery/smeshery/internal/platform/blobstore"
 	"github.com/smeshery/smeshery/internal/platform/store"
 	"github.com/smeshery/smeshery/internal/platform/store/storetest"
@@ -33,6 +34,7 @@ func backupOf(t *testing.T, names ...string) (destination, keyFlag string) {
 		key := signing.NewKey([32]byte{byte(i)})
 		doc := records.New(&params, key.NodeID(), time.Now())
 		doc.Stale = true
+		doc.Tags = tags.History{{Key: "customer", Value: "acme", Time: 1}, {Key: "customer", Value: "bolt", Time: 2}}
 		archive.Identities = append(archive.Identities,
 			backup.Identity{Name: name, Key: &backup.Key{Key: key}, Options: options, Records: *doc})
 	}
@@ -91,6 +93,7 @@ func TestBackupManifest_HasNoResourceForAMovedIdentity(t *testing.T) {
 		"no such key file")
 	manifest := command(exitOK, "identity", "backup", "manifest", source, "--moved", "farm-1.k8s.key")
 	require.Contains(t, manifest, `"smeshery.io/set": "farm"`)
+	require.Contains(t, manifest, `"customer": "bolt"`)
 	require.Contains(t, manifest, `"farm-1-key"`)
 	require.Contains(t, manifest, `"smeshery.io/retired": "true"`)
 	identities, err := importer.Unpack([]byte(manifest))

@@ -2,6 +2,7 @@ package importer
 
 import (
 	"encoding/json"
+	"maps"
 	"regexp"
 	"strings"
 
@@ -37,7 +38,7 @@ func (m *Manifest) EncodeBackup(archive *backup.Archive) (_ []byte, others []str
 		if identity.Retired {
 			key.Metadata.Labels[labelRetired] = "true"
 		} else {
-			resources = append(resources, m.restoredIdentity(name, identity.Options))
+			resources = append(resources, m.restoredIdentity(name, &identity))
 		}
 		secrets = append(secrets, m.secret(name, recordsSuffix, recordsEntry, records), key)
 	}
@@ -45,12 +46,14 @@ func (m *Manifest) EncodeBackup(archive *backup.Archive) (_ []byte, others []str
 	return append(raw, '\n'), others, err
 }
 
-func (m *Manifest) restoredIdentity(name string, options backup.Options) object {
+func (m *Manifest) restoredIdentity(name string, identity *backup.Identity) object {
+	options := identity.Options
 	resource := m.object(operatorAPI, "Identity", m.Namespace, name, identitySpec{
 		Release: m.Release, ExistingKey: true,
 		Units: options.Units, Coinbase: options.Coinbase, Placement: options.Placement,
 		Schedule: options.Schedule,
 	})
+	maps.Copy(resource.Metadata.Labels, identity.Records.Tags.Current())
 	if match := memberName.FindStringSubmatch(name); match != nil { // so that its set adopts it, if there is one
 		resource.Metadata.Labels[labelSet] = match[1]
 	}

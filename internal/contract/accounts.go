@@ -72,7 +72,7 @@ func contracts() map[string]contract {
 				Smeshing("*"), AddIdentities("*"), ConfigureIdentity("*"), RequestData(), Audit(), EndSession(),
 				ImportKey("*"), RetireIdentity("*"), ExportIdentity("*"), SetSchedule(), CreateBackup(),
 				SaveKeys("*"), DrainDisk(), MoveData(), PruneData(), ConfigureDisk(), ForgetDisk(),
-				InviteWorker(), RevokeWorker(), AdmitWorker(), ListEnrollments(), ConfirmDeparture(),
+				InviteWorker(), RevokeWorker(), AdmitWorker(), ListEnrollments(), ConfirmDeparture(), SetTags(),
 			},
 			publishes: []subject{LogLevels(), DiagnosticsRequests(), WebhookStates()},
 			subscribes: slices.Concat(each(Services(), Problems), each(Services(), Diagnostics),

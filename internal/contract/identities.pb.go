@@ -179,6 +179,19 @@ func (m *ConfigureIdentityRequest) Fields(c *protobuf.Coder) {
 	protobuf.Single(c, protobuf.Field{Number: 2, Name: "options"}, &m.Options, protobuf.Nested)
 }
 
+// SetTagsRequest changes tags of identities, all or none.
+type SetTagsRequest struct {
+	Nodes []wire.NodeID `json:"nodes,omitzero"`
+	// Tags have the new values. An empty value removes a tag.
+	Tags map[string]string `json:"tags,omitzero"`
+}
+
+// Fields implements protobuf.Message.
+func (m *SetTagsRequest) Fields(c *protobuf.Coder) {
+	protobuf.Single(c, protobuf.Field{Number: 1, Name: "nodes", MaxCount: 131072}, &m.Nodes, protobuf.IDs)
+	protobuf.Map(c, protobuf.Field{Number: 2, Name: "tags", MaxCount: 64}, &m.Tags, protobuf.String)
+}
+
 // NamedIdentity is an identity with the name of its key file.
 type NamedIdentity struct {
 	Node wire.NodeID `json:"node,omitzero"`

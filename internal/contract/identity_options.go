@@ -10,6 +10,14 @@ func ConfigureIdentity(replica string) Endpoint[ConfigureIdentityRequest, None] 
 	}
 }
 
+// SetTags replies when the change is stored. A repeat changes nothing.
+func SetTags() Endpoint[SetTagsRequest, None] {
+	return Endpoint[SetTagsRequest, None]{
+		subject: "activation.actions.tags", owner: ActivationService,
+		Request: message[SetTagsRequest](), Reply: message[None](),
+	}
+}
+
 // SetSchedule replies when the change is stored; the holders of the identities read it from there. BadRequest: the
 // schedule cannot be used. Conflict: the change may cost an epoch. A repeat changes nothing.
 func SetSchedule() Endpoint[SetScheduleRequest, SetScheduleReply] {

@@ -106,6 +106,7 @@ var messages = map[string]protobuf.Message{
 	"Destinations":             new(contract.Destinations),
 	"IdentityOptions":          new(contract.IdentityOptions),
 	"ConfigureIdentityRequest": new(contract.ConfigureIdentityRequest),
+	"SetTagsRequest":           new(contract.SetTagsRequest),
 	"NamedIdentity":            new(contract.NamedIdentity),
 	"ImportKeyRequest":         new(contract.ImportKeyRequest),
 	"KeyTransfer":              new(contract.KeyTransfer),

@@ -26,6 +26,7 @@ var ownedActions = map[string]struct{ request, field string }{
 	"SetUnits":       {`{"identities": ["farm-*"], "units": 4, "dry_run": true}`, "spec.units"},
 	"InitializeData": {`{"identity": "farm-0.k8s", "units": 4}`, "spec.units"},
 	"SetSchedule":    {`{"identities": ["*"], "schedule": "auto"}`, "spec.schedule"},
+	"SetTags":        {`{"identities": ["farm-*"], "tags": {"a": "b"}}`, "kubectl label"},
 	"SetCoinbase":    {fmt.Sprintf(`{"identity": "%x"}`, sha256.Sum256(nil)), "spec.coinbase"},
 }
 

@@ -32,3 +32,11 @@ func (r *DrainDiskResponse) AsChange() *Change {
 		NothingToDo: r.GetNothingToDo(),
 	}
 }
+
+// Selectors returns all selectors of the request.
+func (r *SetCoinbaseRequest) Selectors() []string {
+	if r.Identity == "" {
+		return r.Identities
+	}
+	return append([]string{r.Identity}, r.Identities...)
+}

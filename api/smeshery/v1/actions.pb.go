@@ -609,7 +609,8 @@ type AddIdentitiesRequest struct {
 	Schedule string `protobuf:"bytes,10,opt,name=schedule,proto3" json:"schedule,omitempty"`
 	DryRun   bool   `protobuf:"varint,11,opt,name=dry_run,json=dryRun,proto3" json:"dry_run,omitempty"`
 	// As in Change.
-	Confirmation  string `protobuf:"bytes,12,opt,name=confirmation,proto3" json:"confirmation,omitempty"`
+	Confirmation  string            `protobuf:"bytes,12,opt,name=confirmation,proto3" json:"confirmation,omitempty"`
+	Tags          map[string]string `protobuf:"bytes,13,rep,name=tags,proto3" json:"tags,omitempty" protobuf_key:"bytes,1,opt,name=key" protobuf_val:"bytes,2,opt,name=value"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -707,12 +708,22 @@ func (x *AddIdentitiesRequest) GetConfirmation() string {
 	return ""
 }
 
+func (x *AddIdentitiesRequest) GetTags() map[string]string {
+	if x != nil {
+		return x.Tags
+	}
+	return nil
+}
+
 type SetCoinbaseRequest struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	// With an identity, empty returns it to the node's coinbase.
 	Coinbase string `protobuf:"bytes,1,opt,name=coinbase,proto3" json:"coinbase,omitempty"`
-	// A name or an id. Empty is the node: all identities without a coinbase of their own.
-	Identity      string `protobuf:"bytes,2,opt,name=identity,proto3" json:"identity,omitempty"`
+	// A selector. Without it and without identities, the request is for the node: all identities without a coinbase of
+	// their own.
+	Identity string `protobuf:"bytes,2,opt,name=identity,proto3" json:"identity,omitempty"`
+	// Further selectors.
+	Identities    []string `protobuf:"bytes,3,rep,name=identities,proto3" json:"identities,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -761,9 +772,70 @@ func (x *SetCoinbaseRequest) GetIdentity() string {
 	return ""
 }
 
+func (x *SetCoinbaseRequest) GetIdentities() []string {
+	if x != nil {
+		return x.Identities
+	}
+	return nil
+}
+
+type SetTagsRequest struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// Selectors. Each must match an identity.
+	Identities []string `protobuf:"bytes,1,rep,name=identities,proto3" json:"identities,omitempty"`
+	// Keys and values are as in Kubernetes labels. An empty value removes a tag. Other tags are kept.
+	Tags          map[string]string `protobuf:"bytes,2,rep,name=tags,proto3" json:"tags,omitempty" protobuf_key:"bytes,1,opt,name=key" protobuf_val:"bytes,2,opt,name=value"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *SetTagsRequest) Reset() {
+	*x = SetTagsRequest{}
+	mi := &file_smeshery_v1_actions_proto_msgTypes[10]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *SetTagsRequest) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*SetTagsRequest) ProtoMessage() {}
+
+func (x *SetTagsRequest) ProtoReflect() protoreflect.Message {
+	mi := &file_smeshery_v1_actions_proto_msgTypes[10]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use SetTagsRequest.ProtoReflect.Descriptor instead.
+func (*SetTagsRequest) Descriptor() ([]byte, []int) {
+	return file_smeshery_v1_actions_proto_rawDescGZIP(), []int{10}
+}
+
+func (x *SetTagsRequest) GetIdentities() []string {
+	if x != nil {
+		return x.Identities
+	}
+	return nil
+}
+
+func (x *SetTagsRequest) GetTags() map[string]string {
+	if x != nil {
+		return x.Tags
+	}
+	return nil
+}
+
 type SetScheduleRequest struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
-	// Names, ids, or patterns of names such as rack7-*. Each must match an identity.
+	// Selectors. Each must match an identity.
 	Identities []string `protobuf:"bytes,1,rep,name=identities,proto3" json:"identities,omitempty"`
 	// A name, or auto. Empty returns the identities to the node's setting.
 	Schedule string `protobuf:"bytes,2,opt,name=schedule,proto3" json:"schedule,omitempty"`
@@ -777,7 +849,7 @@ type SetScheduleRequest struct {
 
 func (x *SetScheduleRequest) Reset() {
 	*x = SetScheduleRequest{}
-	mi := &file_smeshery_v1_actions_proto_msgTypes[10]
+	mi := &file_smeshery_v1_actions_proto_msgTypes[11]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -789,7 +861,7 @@ func (x *SetScheduleRequest) String() string {
 func (*SetScheduleRequest) ProtoMessage() {}
 
 func (x *SetScheduleRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_smeshery_v1_actions_proto_msgTypes[10]
+	mi := &file_smeshery_v1_actions_proto_msgTypes[11]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -802,7 +874,7 @@ func (x *SetScheduleRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SetScheduleRequest.ProtoReflect.Descriptor instead.
 func (*SetScheduleRequest) Descriptor() ([]byte, []int) {
-	return file_smeshery_v1_actions_proto_rawDescGZIP(), []int{10}
+	return file_smeshery_v1_actions_proto_rawDescGZIP(), []int{11}
 }
 
 func (x *SetScheduleRequest) GetIdentities() []string {
@@ -848,7 +920,7 @@ type SetScheduleResponse struct {
 
 func (x *SetScheduleResponse) Reset() {
 	*x = SetScheduleResponse{}
-	mi := &file_smeshery_v1_actions_proto_msgTypes[11]
+	mi := &file_smeshery_v1_actions_proto_msgTypes[12]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -860,7 +932,7 @@ func (x *SetScheduleResponse) String() string {
 func (*SetScheduleResponse) ProtoMessage() {}
 
 func (x *SetScheduleResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_smeshery_v1_actions_proto_msgTypes[11]
+	mi := &file_smeshery_v1_actions_proto_msgTypes[12]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -873,7 +945,7 @@ func (x *SetScheduleResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SetScheduleResponse.ProtoReflect.Descriptor instead.
 func (*SetScheduleResponse) Descriptor() ([]byte, []int) {
-	return file_smeshery_v1_actions_proto_rawDescGZIP(), []int{11}
+	return file_smeshery_v1_actions_proto_rawDescGZIP(), []int{12}
 }
 
 func (x *SetScheduleResponse) GetAction() *Action {
@@ -914,7 +986,7 @@ type ScheduleChange struct {
 
 func (x *ScheduleChange) Reset() {
 	*x = ScheduleChange{}
-	mi := &file_smeshery_v1_actions_proto_msgTypes[12]
+	mi := &file_smeshery_v1_actions_proto_msgTypes[13]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -926,7 +998,7 @@ func (x *ScheduleChange) String() string {
 func (*ScheduleChange) ProtoMessage() {}
 
 func (x *ScheduleChange) ProtoReflect() protoreflect.Message {
-	mi := &file_smeshery_v1_actions_proto_msgTypes[12]
+	mi := &file_smeshery_v1_actions_proto_msgTypes[13]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -939,7 +1011,7 @@ func (x *ScheduleChange) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ScheduleChange.ProtoReflect.Descriptor instead.
 func (*ScheduleChange) Descriptor() ([]byte, []int) {
-	return file_smeshery_v1_actions_proto_rawDescGZIP(), []int{12}
+	return file_smeshery_v1_actions_proto_rawDescGZIP(), []int{13}
 }
 
 func (x *ScheduleChange) GetFrom() string {
@@ -986,7 +1058,7 @@ func (x *ScheduleChange) GetIdentities() []string {
 
 type InitializeDataRequest struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
-	// A name or an id.
+	// A selector that matches one identity.
 	Identity string `protobuf:"bytes,1,opt,name=identity,proto3" json:"identity,omitempty"`
 	// Required for an identity that has waited for a post-service so far; otherwise 0.
 	Units  uint32 `protobuf:"varint,2,opt,name=units,proto3" json:"units,omitempty"`
@@ -999,7 +1071,7 @@ type InitializeDataRequest struct {
 
 func (x *InitializeDataRequest) Reset() {
 	*x = InitializeDataRequest{}
-	mi := &file_smeshery_v1_actions_proto_msgTypes[13]
+	mi := &file_smeshery_v1_actions_proto_msgTypes[14]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1011,7 +1083,7 @@ func (x *InitializeDataRequest) String() string {
 func (*InitializeDataRequest) ProtoMessage() {}
 
 func (x *InitializeDataRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_smeshery_v1_actions_proto_msgTypes[13]
+	mi := &file_smeshery_v1_actions_proto_msgTypes[14]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1024,7 +1096,7 @@ func (x *InitializeDataRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use InitializeDataRequest.ProtoReflect.Descriptor instead.
 func (*InitializeDataRequest) Descriptor() ([]byte, []int) {
-	return file_smeshery_v1_actions_proto_rawDescGZIP(), []int{13}
+	return file_smeshery_v1_actions_proto_rawDescGZIP(), []int{14}
 }
 
 func (x *InitializeDataRequest) GetIdentity() string {
@@ -1057,7 +1129,7 @@ func (x *InitializeDataRequest) GetConfirmation() string {
 
 type CheckDataRequest struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
-	// A name, an id, or a pattern of names such as rack7-*.
+	// A selector.
 	Identity string `protobuf:"bytes,1,opt,name=identity,proto3" json:"identity,omitempty"`
 	// The share of the labels, 0.0001 to 100.
 	Percent float64 `protobuf:"fixed64,2,opt,name=percent,proto3" json:"percent,omitempty"`
@@ -1072,7 +1144,7 @@ type CheckDataRequest struct {
 
 func (x *CheckDataRequest) Reset() {
 	*x = CheckDataRequest{}
-	mi := &file_smeshery_v1_actions_proto_msgTypes[14]
+	mi := &file_smeshery_v1_actions_proto_msgTypes[15]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1084,7 +1156,7 @@ func (x *CheckDataRequest) String() string {
 func (*CheckDataRequest) ProtoMessage() {}
 
 func (x *CheckDataRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_smeshery_v1_actions_proto_msgTypes[14]
+	mi := &file_smeshery_v1_actions_proto_msgTypes[15]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1097,7 +1169,7 @@ func (x *CheckDataRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use CheckDataRequest.ProtoReflect.Descriptor instead.
 func (*CheckDataRequest) Descriptor() ([]byte, []int) {
-	return file_smeshery_v1_actions_proto_rawDescGZIP(), []int{14}
+	return file_smeshery_v1_actions_proto_rawDescGZIP(), []int{15}
 }
 
 func (x *CheckDataRequest) GetIdentity() string {
@@ -1137,7 +1209,7 @@ func (x *CheckDataRequest) GetConfirmation() string {
 
 type SetUnitsRequest struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
-	// Names, ids, or patterns of names such as rack7-*.
+	// Selectors.
 	Identities []string `protobuf:"bytes,1,rep,name=identities,proto3" json:"identities,omitempty"`
 	Units      uint32   `protobuf:"varint,2,opt,name=units,proto3" json:"units,omitempty"`
 	// Confirms that labels are deleted.
@@ -1155,7 +1227,7 @@ type SetUnitsRequest struct {
 
 func (x *SetUnitsRequest) Reset() {
 	*x = SetUnitsRequest{}
-	mi := &file_smeshery_v1_actions_proto_msgTypes[15]
+	mi := &file_smeshery_v1_actions_proto_msgTypes[16]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1167,7 +1239,7 @@ func (x *SetUnitsRequest) String() string {
 func (*SetUnitsRequest) ProtoMessage() {}
 
 func (x *SetUnitsRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_smeshery_v1_actions_proto_msgTypes[15]
+	mi := &file_smeshery_v1_actions_proto_msgTypes[16]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1180,7 +1252,7 @@ func (x *SetUnitsRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SetUnitsRequest.ProtoReflect.Descriptor instead.
 func (*SetUnitsRequest) Descriptor() ([]byte, []int) {
-	return file_smeshery_v1_actions_proto_rawDescGZIP(), []int{15}
+	return file_smeshery_v1_actions_proto_rawDescGZIP(), []int{16}
 }
 
 func (x *SetUnitsRequest) GetIdentities() []string {
@@ -1238,7 +1310,7 @@ type SetUnitsResponse struct {
 
 func (x *SetUnitsResponse) Reset() {
 	*x = SetUnitsResponse{}
-	mi := &file_smeshery_v1_actions_proto_msgTypes[16]
+	mi := &file_smeshery_v1_actions_proto_msgTypes[17]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1250,7 +1322,7 @@ func (x *SetUnitsResponse) String() string {
 func (*SetUnitsResponse) ProtoMessage() {}
 
 func (x *SetUnitsResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_smeshery_v1_actions_proto_msgTypes[16]
+	mi := &file_smeshery_v1_actions_proto_msgTypes[17]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1263,7 +1335,7 @@ func (x *SetUnitsResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SetUnitsResponse.ProtoReflect.Descriptor instead.
 func (*SetUnitsResponse) Descriptor() ([]byte, []int) {
-	return file_smeshery_v1_actions_proto_rawDescGZIP(), []int{16}
+	return file_smeshery_v1_actions_proto_rawDescGZIP(), []int{17}
 }
 
 func (x *SetUnitsResponse) GetAction() *Action {
@@ -1308,7 +1380,7 @@ type SizeChange struct {
 
 func (x *SizeChange) Reset() {
 	*x = SizeChange{}
-	mi := &file_smeshery_v1_actions_proto_msgTypes[17]
+	mi := &file_smeshery_v1_actions_proto_msgTypes[18]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1320,7 +1392,7 @@ func (x *SizeChange) String() string {
 func (*SizeChange) ProtoMessage() {}
 
 func (x *SizeChange) ProtoReflect() protoreflect.Message {
-	mi := &file_smeshery_v1_actions_proto_msgTypes[17]
+	mi := &file_smeshery_v1_actions_proto_msgTypes[18]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1333,7 +1405,7 @@ func (x *SizeChange) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SizeChange.ProtoReflect.Descriptor instead.
 func (*SizeChange) Descriptor() ([]byte, []int) {
-	return file_smeshery_v1_actions_proto_rawDescGZIP(), []int{17}
+	return file_smeshery_v1_actions_proto_rawDescGZIP(), []int{18}
 }
 
 func (x *SizeChange) GetIdentity() string {
@@ -1415,7 +1487,7 @@ type DrainDiskRequest struct {
 
 func (x *DrainDiskRequest) Reset() {
 	*x = DrainDiskRequest{}
-	mi := &file_smeshery_v1_actions_proto_msgTypes[18]
+	mi := &file_smeshery_v1_actions_proto_msgTypes[19]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1427,7 +1499,7 @@ func (x *DrainDiskRequest) String() string {
 func (*DrainDiskRequest) ProtoMessage() {}
 
 func (x *DrainDiskRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_smeshery_v1_actions_proto_msgTypes[18]
+	mi := &file_smeshery_v1_actions_proto_msgTypes[19]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1440,7 +1512,7 @@ func (x *DrainDiskRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DrainDiskRequest.ProtoReflect.Descriptor instead.
 func (*DrainDiskRequest) Descriptor() ([]byte, []int) {
-	return file_smeshery_v1_actions_proto_rawDescGZIP(), []int{18}
+	return file_smeshery_v1_actions_proto_rawDescGZIP(), []int{19}
 }
 
 func (x *DrainDiskRequest) GetDisk() string {
@@ -1542,7 +1614,7 @@ type DrainDiskResponse struct {
 
 func (x *DrainDiskResponse) Reset() {
 	*x = DrainDiskResponse{}
-	mi := &file_smeshery_v1_actions_proto_msgTypes[19]
+	mi := &file_smeshery_v1_actions_proto_msgTypes[20]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1554,7 +1626,7 @@ func (x *DrainDiskResponse) String() string {
 func (*DrainDiskResponse) ProtoMessage() {}
 
 func (x *DrainDiskResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_smeshery_v1_actions_proto_msgTypes[19]
+	mi := &file_smeshery_v1_actions_proto_msgTypes[20]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1567,7 +1639,7 @@ func (x *DrainDiskResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DrainDiskResponse.ProtoReflect.Descriptor instead.
 func (*DrainDiskResponse) Descriptor() ([]byte, []int) {
-	return file_smeshery_v1_actions_proto_rawDescGZIP(), []int{19}
+	return file_smeshery_v1_actions_proto_rawDescGZIP(), []int{20}
 }
 
 func (x *DrainDiskResponse) GetAction() *Action {
@@ -1668,7 +1740,7 @@ type Change struct {
 
 func (x *Change) Reset() {
 	*x = Change{}
-	mi := &file_smeshery_v1_actions_proto_msgTypes[20]
+	mi := &file_smeshery_v1_actions_proto_msgTypes[21]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1680,7 +1752,7 @@ func (x *Change) String() string {
 func (*Change) ProtoMessage() {}
 
 func (x *Change) ProtoReflect() protoreflect.Message {
-	mi := &file_smeshery_v1_actions_proto_msgTypes[20]
+	mi := &file_smeshery_v1_actions_proto_msgTypes[21]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1693,7 +1765,7 @@ func (x *Change) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Change.ProtoReflect.Descriptor instead.
 func (*Change) Descriptor() ([]byte, []int) {
-	return file_smeshery_v1_actions_proto_rawDescGZIP(), []int{20}
+	return file_smeshery_v1_actions_proto_rawDescGZIP(), []int{21}
 }
 
 func (x *Change) GetAction() *Action {
@@ -1761,7 +1833,7 @@ func (x *Change) GetNothingToDo() bool {
 
 type MoveIdentitiesRequest struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
-	// Names, ids, or patterns of names such as rack7-*.
+	// Selectors.
 	Identities []string `protobuf:"bytes,1,rep,name=identities,proto3" json:"identities,omitempty"`
 	// As in DrainDiskRequest. Empty ends the moves of these identities, which stay where they are by then.
 	Destination string `protobuf:"bytes,2,opt,name=destination,proto3" json:"destination,omitempty"`
@@ -1779,7 +1851,7 @@ type MoveIdentitiesRequest struct {
 
 func (x *MoveIdentitiesRequest) Reset() {
 	*x = MoveIdentitiesRequest{}
-	mi := &file_smeshery_v1_actions_proto_msgTypes[21]
+	mi := &file_smeshery_v1_actions_proto_msgTypes[22]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1791,7 +1863,7 @@ func (x *MoveIdentitiesRequest) String() string {
 func (*MoveIdentitiesRequest) ProtoMessage() {}
 
 func (x *MoveIdentitiesRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_smeshery_v1_actions_proto_msgTypes[21]
+	mi := &file_smeshery_v1_actions_proto_msgTypes[22]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1804,7 +1876,7 @@ func (x *MoveIdentitiesRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use MoveIdentitiesRequest.ProtoReflect.Descriptor instead.
 func (*MoveIdentitiesRequest) Descriptor() ([]byte, []int) {
-	return file_smeshery_v1_actions_proto_rawDescGZIP(), []int{21}
+	return file_smeshery_v1_actions_proto_rawDescGZIP(), []int{22}
 }
 
 func (x *MoveIdentitiesRequest) GetIdentities() []string {
@@ -1876,7 +1948,7 @@ type AddDiskRequest struct {
 
 func (x *AddDiskRequest) Reset() {
 	*x = AddDiskRequest{}
-	mi := &file_smeshery_v1_actions_proto_msgTypes[22]
+	mi := &file_smeshery_v1_actions_proto_msgTypes[23]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1888,7 +1960,7 @@ func (x *AddDiskRequest) String() string {
 func (*AddDiskRequest) ProtoMessage() {}
 
 func (x *AddDiskRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_smeshery_v1_actions_proto_msgTypes[22]
+	mi := &file_smeshery_v1_actions_proto_msgTypes[23]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1901,7 +1973,7 @@ func (x *AddDiskRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AddDiskRequest.ProtoReflect.Descriptor instead.
 func (*AddDiskRequest) Descriptor() ([]byte, []int) {
-	return file_smeshery_v1_actions_proto_rawDescGZIP(), []int{22}
+	return file_smeshery_v1_actions_proto_rawDescGZIP(), []int{23}
 }
 
 func (x *AddDiskRequest) GetDisk() string {
@@ -1946,7 +2018,7 @@ type FillDiskRequest struct {
 
 func (x *FillDiskRequest) Reset() {
 	*x = FillDiskRequest{}
-	mi := &file_smeshery_v1_actions_proto_msgTypes[23]
+	mi := &file_smeshery_v1_actions_proto_msgTypes[24]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1958,7 +2030,7 @@ func (x *FillDiskRequest) String() string {
 func (*FillDiskRequest) ProtoMessage() {}
 
 func (x *FillDiskRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_smeshery_v1_actions_proto_msgTypes[23]
+	mi := &file_smeshery_v1_actions_proto_msgTypes[24]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1971,7 +2043,7 @@ func (x *FillDiskRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use FillDiskRequest.ProtoReflect.Descriptor instead.
 func (*FillDiskRequest) Descriptor() ([]byte, []int) {
-	return file_smeshery_v1_actions_proto_rawDescGZIP(), []int{23}
+	return file_smeshery_v1_actions_proto_rawDescGZIP(), []int{24}
 }
 
 func (x *FillDiskRequest) GetDisk() string {
@@ -2046,7 +2118,7 @@ type ReplaceDiskRequest struct {
 
 func (x *ReplaceDiskRequest) Reset() {
 	*x = ReplaceDiskRequest{}
-	mi := &file_smeshery_v1_actions_proto_msgTypes[24]
+	mi := &file_smeshery_v1_actions_proto_msgTypes[25]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2058,7 +2130,7 @@ func (x *ReplaceDiskRequest) String() string {
 func (*ReplaceDiskRequest) ProtoMessage() {}
 
 func (x *ReplaceDiskRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_smeshery_v1_actions_proto_msgTypes[24]
+	mi := &file_smeshery_v1_actions_proto_msgTypes[25]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2071,7 +2143,7 @@ func (x *ReplaceDiskRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ReplaceDiskRequest.ProtoReflect.Descriptor instead.
 func (*ReplaceDiskRequest) Descriptor() ([]byte, []int) {
-	return file_smeshery_v1_actions_proto_rawDescGZIP(), []int{24}
+	return file_smeshery_v1_actions_proto_rawDescGZIP(), []int{25}
 }
 
 func (x *ReplaceDiskRequest) GetDisk() string {
@@ -2120,7 +2192,7 @@ type PruneDataRequest struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	// A Disk.place, the name of disks, or a storage worker.
 	Disk string `protobuf:"bytes,1,opt,name=disk,proto3" json:"disk,omitempty"`
-	// Limits it to the copies of these identities: names, ids or patterns.
+	// Selectors that limit it to the copies of some identities.
 	Identities []string `protobuf:"bytes,2,rep,name=identities,proto3" json:"identities,omitempty"`
 	// The most bytes that are confirmed: Change.deletable of a dry run.
 	Deletable uint64 `protobuf:"varint,3,opt,name=deletable,proto3" json:"deletable,omitempty"`
@@ -2135,7 +2207,7 @@ type PruneDataRequest struct {
 
 func (x *PruneDataRequest) Reset() {
 	*x = PruneDataRequest{}
-	mi := &file_smeshery_v1_actions_proto_msgTypes[25]
+	mi := &file_smeshery_v1_actions_proto_msgTypes[26]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2147,7 +2219,7 @@ func (x *PruneDataRequest) String() string {
 func (*PruneDataRequest) ProtoMessage() {}
 
 func (x *PruneDataRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_smeshery_v1_actions_proto_msgTypes[25]
+	mi := &file_smeshery_v1_actions_proto_msgTypes[26]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2160,7 +2232,7 @@ func (x *PruneDataRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PruneDataRequest.ProtoReflect.Descriptor instead.
 func (*PruneDataRequest) Descriptor() ([]byte, []int) {
-	return file_smeshery_v1_actions_proto_rawDescGZIP(), []int{25}
+	return file_smeshery_v1_actions_proto_rawDescGZIP(), []int{26}
 }
 
 func (x *PruneDataRequest) GetDisk() string {
@@ -2218,7 +2290,7 @@ type ForgetDiskRequest struct {
 
 func (x *ForgetDiskRequest) Reset() {
 	*x = ForgetDiskRequest{}
-	mi := &file_smeshery_v1_actions_proto_msgTypes[26]
+	mi := &file_smeshery_v1_actions_proto_msgTypes[27]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2230,7 +2302,7 @@ func (x *ForgetDiskRequest) String() string {
 func (*ForgetDiskRequest) ProtoMessage() {}
 
 func (x *ForgetDiskRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_smeshery_v1_actions_proto_msgTypes[26]
+	mi := &file_smeshery_v1_actions_proto_msgTypes[27]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2243,7 +2315,7 @@ func (x *ForgetDiskRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ForgetDiskRequest.ProtoReflect.Descriptor instead.
 func (*ForgetDiskRequest) Descriptor() ([]byte, []int) {
-	return file_smeshery_v1_actions_proto_rawDescGZIP(), []int{26}
+	return file_smeshery_v1_actions_proto_rawDescGZIP(), []int{27}
 }
 
 func (x *ForgetDiskRequest) GetDisk() string {
@@ -2282,7 +2354,7 @@ type InviteWorkerRequest struct {
 
 func (x *InviteWorkerRequest) Reset() {
 	*x = InviteWorkerRequest{}
-	mi := &file_smeshery_v1_actions_proto_msgTypes[27]
+	mi := &file_smeshery_v1_actions_proto_msgTypes[28]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2294,7 +2366,7 @@ func (x *InviteWorkerRequest) String() string {
 func (*InviteWorkerRequest) ProtoMessage() {}
 
 func (x *InviteWorkerRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_smeshery_v1_actions_proto_msgTypes[27]
+	mi := &file_smeshery_v1_actions_proto_msgTypes[28]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2307,7 +2379,7 @@ func (x *InviteWorkerRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use InviteWorkerRequest.ProtoReflect.Descriptor instead.
 func (*InviteWorkerRequest) Descriptor() ([]byte, []int) {
-	return file_smeshery_v1_actions_proto_rawDescGZIP(), []int{27}
+	return file_smeshery_v1_actions_proto_rawDescGZIP(), []int{28}
 }
 
 func (x *InviteWorkerRequest) GetName() string {
@@ -2350,7 +2422,7 @@ type AdmitWorkerRequest struct {
 
 func (x *AdmitWorkerRequest) Reset() {
 	*x = AdmitWorkerRequest{}
-	mi := &file_smeshery_v1_actions_proto_msgTypes[28]
+	mi := &file_smeshery_v1_actions_proto_msgTypes[29]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2362,7 +2434,7 @@ func (x *AdmitWorkerRequest) String() string {
 func (*AdmitWorkerRequest) ProtoMessage() {}
 
 func (x *AdmitWorkerRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_smeshery_v1_actions_proto_msgTypes[28]
+	mi := &file_smeshery_v1_actions_proto_msgTypes[29]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2375,7 +2447,7 @@ func (x *AdmitWorkerRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AdmitWorkerRequest.ProtoReflect.Descriptor instead.
 func (*AdmitWorkerRequest) Descriptor() ([]byte, []int) {
-	return file_smeshery_v1_actions_proto_rawDescGZIP(), []int{28}
+	return file_smeshery_v1_actions_proto_rawDescGZIP(), []int{29}
 }
 
 func (x *AdmitWorkerRequest) GetName() string {
@@ -2411,7 +2483,7 @@ type RevokeWorkerRequest struct {
 
 func (x *RevokeWorkerRequest) Reset() {
 	*x = RevokeWorkerRequest{}
-	mi := &file_smeshery_v1_actions_proto_msgTypes[29]
+	mi := &file_smeshery_v1_actions_proto_msgTypes[30]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2423,7 +2495,7 @@ func (x *RevokeWorkerRequest) String() string {
 func (*RevokeWorkerRequest) ProtoMessage() {}
 
 func (x *RevokeWorkerRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_smeshery_v1_actions_proto_msgTypes[29]
+	mi := &file_smeshery_v1_actions_proto_msgTypes[30]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2436,7 +2508,7 @@ func (x *RevokeWorkerRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RevokeWorkerRequest.ProtoReflect.Descriptor instead.
 func (*RevokeWorkerRequest) Descriptor() ([]byte, []int) {
-	return file_smeshery_v1_actions_proto_rawDescGZIP(), []int{29}
+	return file_smeshery_v1_actions_proto_rawDescGZIP(), []int{30}
 }
 
 func (x *RevokeWorkerRequest) GetName() string {
@@ -2468,7 +2540,7 @@ type ListWorkersRequest struct {
 
 func (x *ListWorkersRequest) Reset() {
 	*x = ListWorkersRequest{}
-	mi := &file_smeshery_v1_actions_proto_msgTypes[30]
+	mi := &file_smeshery_v1_actions_proto_msgTypes[31]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2480,7 +2552,7 @@ func (x *ListWorkersRequest) String() string {
 func (*ListWorkersRequest) ProtoMessage() {}
 
 func (x *ListWorkersRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_smeshery_v1_actions_proto_msgTypes[30]
+	mi := &file_smeshery_v1_actions_proto_msgTypes[31]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2493,7 +2565,7 @@ func (x *ListWorkersRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ListWorkersRequest.ProtoReflect.Descriptor instead.
 func (*ListWorkersRequest) Descriptor() ([]byte, []int) {
-	return file_smeshery_v1_actions_proto_rawDescGZIP(), []int{30}
+	return file_smeshery_v1_actions_proto_rawDescGZIP(), []int{31}
 }
 
 type ListWorkersResponse struct {
@@ -2510,7 +2582,7 @@ type ListWorkersResponse struct {
 
 func (x *ListWorkersResponse) Reset() {
 	*x = ListWorkersResponse{}
-	mi := &file_smeshery_v1_actions_proto_msgTypes[31]
+	mi := &file_smeshery_v1_actions_proto_msgTypes[32]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2522,7 +2594,7 @@ func (x *ListWorkersResponse) String() string {
 func (*ListWorkersResponse) ProtoMessage() {}
 
 func (x *ListWorkersResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_smeshery_v1_actions_proto_msgTypes[31]
+	mi := &file_smeshery_v1_actions_proto_msgTypes[32]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2535,7 +2607,7 @@ func (x *ListWorkersResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ListWorkersResponse.ProtoReflect.Descriptor instead.
 func (*ListWorkersResponse) Descriptor() ([]byte, []int) {
-	return file_smeshery_v1_actions_proto_rawDescGZIP(), []int{31}
+	return file_smeshery_v1_actions_proto_rawDescGZIP(), []int{32}
 }
 
 func (x *ListWorkersResponse) GetWorkers() []*StorageWorker {
@@ -2576,7 +2648,7 @@ type Enrollment struct {
 
 func (x *Enrollment) Reset() {
 	*x = Enrollment{}
-	mi := &file_smeshery_v1_actions_proto_msgTypes[32]
+	mi := &file_smeshery_v1_actions_proto_msgTypes[33]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2588,7 +2660,7 @@ func (x *Enrollment) String() string {
 func (*Enrollment) ProtoMessage() {}
 
 func (x *Enrollment) ProtoReflect() protoreflect.Message {
-	mi := &file_smeshery_v1_actions_proto_msgTypes[32]
+	mi := &file_smeshery_v1_actions_proto_msgTypes[33]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2601,7 +2673,7 @@ func (x *Enrollment) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Enrollment.ProtoReflect.Descriptor instead.
 func (*Enrollment) Descriptor() ([]byte, []int) {
-	return file_smeshery_v1_actions_proto_rawDescGZIP(), []int{32}
+	return file_smeshery_v1_actions_proto_rawDescGZIP(), []int{33}
 }
 
 func (x *Enrollment) GetName() string {
@@ -2650,7 +2722,7 @@ type ReportGPUShortageRequest struct {
 
 func (x *ReportGPUShortageRequest) Reset() {
 	*x = ReportGPUShortageRequest{}
-	mi := &file_smeshery_v1_actions_proto_msgTypes[33]
+	mi := &file_smeshery_v1_actions_proto_msgTypes[34]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2662,7 +2734,7 @@ func (x *ReportGPUShortageRequest) String() string {
 func (*ReportGPUShortageRequest) ProtoMessage() {}
 
 func (x *ReportGPUShortageRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_smeshery_v1_actions_proto_msgTypes[33]
+	mi := &file_smeshery_v1_actions_proto_msgTypes[34]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2675,7 +2747,7 @@ func (x *ReportGPUShortageRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ReportGPUShortageRequest.ProtoReflect.Descriptor instead.
 func (*ReportGPUShortageRequest) Descriptor() ([]byte, []int) {
-	return file_smeshery_v1_actions_proto_rawDescGZIP(), []int{33}
+	return file_smeshery_v1_actions_proto_rawDescGZIP(), []int{34}
 }
 
 func (x *ReportGPUShortageRequest) GetReason() string {
@@ -2700,7 +2772,7 @@ type ReportGPUShortageResponse struct {
 
 func (x *ReportGPUShortageResponse) Reset() {
 	*x = ReportGPUShortageResponse{}
-	mi := &file_smeshery_v1_actions_proto_msgTypes[34]
+	mi := &file_smeshery_v1_actions_proto_msgTypes[35]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2712,7 +2784,7 @@ func (x *ReportGPUShortageResponse) String() string {
 func (*ReportGPUShortageResponse) ProtoMessage() {}
 
 func (x *ReportGPUShortageResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_smeshery_v1_actions_proto_msgTypes[34]
+	mi := &file_smeshery_v1_actions_proto_msgTypes[35]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2725,7 +2797,7 @@ func (x *ReportGPUShortageResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ReportGPUShortageResponse.ProtoReflect.Descriptor instead.
 func (*ReportGPUShortageResponse) Descriptor() ([]byte, []int) {
-	return file_smeshery_v1_actions_proto_rawDescGZIP(), []int{34}
+	return file_smeshery_v1_actions_proto_rawDescGZIP(), []int{35}
 }
 
 type ImportKeyRequest struct {
@@ -2743,7 +2815,7 @@ type ImportKeyRequest struct {
 
 func (x *ImportKeyRequest) Reset() {
 	*x = ImportKeyRequest{}
-	mi := &file_smeshery_v1_actions_proto_msgTypes[35]
+	mi := &file_smeshery_v1_actions_proto_msgTypes[36]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2755,7 +2827,7 @@ func (x *ImportKeyRequest) String() string {
 func (*ImportKeyRequest) ProtoMessage() {}
 
 func (x *ImportKeyRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_smeshery_v1_actions_proto_msgTypes[35]
+	mi := &file_smeshery_v1_actions_proto_msgTypes[36]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2768,7 +2840,7 @@ func (x *ImportKeyRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ImportKeyRequest.ProtoReflect.Descriptor instead.
 func (*ImportKeyRequest) Descriptor() ([]byte, []int) {
-	return file_smeshery_v1_actions_proto_rawDescGZIP(), []int{35}
+	return file_smeshery_v1_actions_proto_rawDescGZIP(), []int{36}
 }
 
 func (x *ImportKeyRequest) GetId() string {
@@ -2815,7 +2887,7 @@ type KeyTransfer struct {
 
 func (x *KeyTransfer) Reset() {
 	*x = KeyTransfer{}
-	mi := &file_smeshery_v1_actions_proto_msgTypes[36]
+	mi := &file_smeshery_v1_actions_proto_msgTypes[37]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2827,7 +2899,7 @@ func (x *KeyTransfer) String() string {
 func (*KeyTransfer) ProtoMessage() {}
 
 func (x *KeyTransfer) ProtoReflect() protoreflect.Message {
-	mi := &file_smeshery_v1_actions_proto_msgTypes[36]
+	mi := &file_smeshery_v1_actions_proto_msgTypes[37]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2840,7 +2912,7 @@ func (x *KeyTransfer) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use KeyTransfer.ProtoReflect.Descriptor instead.
 func (*KeyTransfer) Descriptor() ([]byte, []int) {
-	return file_smeshery_v1_actions_proto_rawDescGZIP(), []int{36}
+	return file_smeshery_v1_actions_proto_rawDescGZIP(), []int{37}
 }
 
 func (x *KeyTransfer) GetTicket() string {
@@ -2885,7 +2957,7 @@ type ImportKeyResponse struct {
 
 func (x *ImportKeyResponse) Reset() {
 	*x = ImportKeyResponse{}
-	mi := &file_smeshery_v1_actions_proto_msgTypes[37]
+	mi := &file_smeshery_v1_actions_proto_msgTypes[38]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2897,7 +2969,7 @@ func (x *ImportKeyResponse) String() string {
 func (*ImportKeyResponse) ProtoMessage() {}
 
 func (x *ImportKeyResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_smeshery_v1_actions_proto_msgTypes[37]
+	mi := &file_smeshery_v1_actions_proto_msgTypes[38]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2910,7 +2982,7 @@ func (x *ImportKeyResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ImportKeyResponse.ProtoReflect.Descriptor instead.
 func (*ImportKeyResponse) Descriptor() ([]byte, []int) {
-	return file_smeshery_v1_actions_proto_rawDescGZIP(), []int{37}
+	return file_smeshery_v1_actions_proto_rawDescGZIP(), []int{38}
 }
 
 func (x *ImportKeyResponse) GetImported() bool {
@@ -2945,7 +3017,7 @@ type RetireIdentityRequest struct {
 
 func (x *RetireIdentityRequest) Reset() {
 	*x = RetireIdentityRequest{}
-	mi := &file_smeshery_v1_actions_proto_msgTypes[38]
+	mi := &file_smeshery_v1_actions_proto_msgTypes[39]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2957,7 +3029,7 @@ func (x *RetireIdentityRequest) String() string {
 func (*RetireIdentityRequest) ProtoMessage() {}
 
 func (x *RetireIdentityRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_smeshery_v1_actions_proto_msgTypes[38]
+	mi := &file_smeshery_v1_actions_proto_msgTypes[39]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2970,7 +3042,7 @@ func (x *RetireIdentityRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RetireIdentityRequest.ProtoReflect.Descriptor instead.
 func (*RetireIdentityRequest) Descriptor() ([]byte, []int) {
-	return file_smeshery_v1_actions_proto_rawDescGZIP(), []int{38}
+	return file_smeshery_v1_actions_proto_rawDescGZIP(), []int{39}
 }
 
 func (x *RetireIdentityRequest) GetId() string {
@@ -2999,7 +3071,7 @@ type RetireIdentityResponse struct {
 
 func (x *RetireIdentityResponse) Reset() {
 	*x = RetireIdentityResponse{}
-	mi := &file_smeshery_v1_actions_proto_msgTypes[39]
+	mi := &file_smeshery_v1_actions_proto_msgTypes[40]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3011,7 +3083,7 @@ func (x *RetireIdentityResponse) String() string {
 func (*RetireIdentityResponse) ProtoMessage() {}
 
 func (x *RetireIdentityResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_smeshery_v1_actions_proto_msgTypes[39]
+	mi := &file_smeshery_v1_actions_proto_msgTypes[40]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3024,7 +3096,7 @@ func (x *RetireIdentityResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RetireIdentityResponse.ProtoReflect.Descriptor instead.
 func (*RetireIdentityResponse) Descriptor() ([]byte, []int) {
-	return file_smeshery_v1_actions_proto_rawDescGZIP(), []int{39}
+	return file_smeshery_v1_actions_proto_rawDescGZIP(), []int{40}
 }
 
 func (x *RetireIdentityResponse) GetRecords() []byte {
@@ -3043,7 +3115,7 @@ func (x *RetireIdentityResponse) GetSince() *timestamppb.Timestamp {
 
 type ExportIdentityRequest struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
-	// A name or an id.
+	// A selector that matches one identity.
 	Identity      string `protobuf:"bytes,1,opt,name=identity,proto3" json:"identity,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -3051,7 +3123,7 @@ type ExportIdentityRequest struct {
 
 func (x *ExportIdentityRequest) Reset() {
 	*x = ExportIdentityRequest{}
-	mi := &file_smeshery_v1_actions_proto_msgTypes[40]
+	mi := &file_smeshery_v1_actions_proto_msgTypes[41]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3063,7 +3135,7 @@ func (x *ExportIdentityRequest) String() string {
 func (*ExportIdentityRequest) ProtoMessage() {}
 
 func (x *ExportIdentityRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_smeshery_v1_actions_proto_msgTypes[40]
+	mi := &file_smeshery_v1_actions_proto_msgTypes[41]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3076,7 +3148,7 @@ func (x *ExportIdentityRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ExportIdentityRequest.ProtoReflect.Descriptor instead.
 func (*ExportIdentityRequest) Descriptor() ([]byte, []int) {
-	return file_smeshery_v1_actions_proto_rawDescGZIP(), []int{40}
+	return file_smeshery_v1_actions_proto_rawDescGZIP(), []int{41}
 }
 
 func (x *ExportIdentityRequest) GetIdentity() string {
@@ -3096,7 +3168,7 @@ type ExportIdentityResponse struct {
 
 func (x *ExportIdentityResponse) Reset() {
 	*x = ExportIdentityResponse{}
-	mi := &file_smeshery_v1_actions_proto_msgTypes[41]
+	mi := &file_smeshery_v1_actions_proto_msgTypes[42]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3108,7 +3180,7 @@ func (x *ExportIdentityResponse) String() string {
 func (*ExportIdentityResponse) ProtoMessage() {}
 
 func (x *ExportIdentityResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_smeshery_v1_actions_proto_msgTypes[41]
+	mi := &file_smeshery_v1_actions_proto_msgTypes[42]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3121,7 +3193,7 @@ func (x *ExportIdentityResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ExportIdentityResponse.ProtoReflect.Descriptor instead.
 func (*ExportIdentityResponse) Descriptor() ([]byte, []int) {
-	return file_smeshery_v1_actions_proto_rawDescGZIP(), []int{41}
+	return file_smeshery_v1_actions_proto_rawDescGZIP(), []int{42}
 }
 
 func (x *ExportIdentityResponse) GetRecords() []byte {
@@ -3143,7 +3215,7 @@ type SetLogLevelRequest struct {
 
 func (x *SetLogLevelRequest) Reset() {
 	*x = SetLogLevelRequest{}
-	mi := &file_smeshery_v1_actions_proto_msgTypes[42]
+	mi := &file_smeshery_v1_actions_proto_msgTypes[43]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3155,7 +3227,7 @@ func (x *SetLogLevelRequest) String() string {
 func (*SetLogLevelRequest) ProtoMessage() {}
 
 func (x *SetLogLevelRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_smeshery_v1_actions_proto_msgTypes[42]
+	mi := &file_smeshery_v1_actions_proto_msgTypes[43]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3168,7 +3240,7 @@ func (x *SetLogLevelRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SetLogLevelRequest.ProtoReflect.Descriptor instead.
 func (*SetLogLevelRequest) Descriptor() ([]byte, []int) {
-	return file_smeshery_v1_actions_proto_rawDescGZIP(), []int{42}
+	return file_smeshery_v1_actions_proto_rawDescGZIP(), []int{43}
 }
 
 func (x *SetLogLevelRequest) GetModule() string {
@@ -3193,7 +3265,7 @@ type TestWebhookRequest struct {
 
 func (x *TestWebhookRequest) Reset() {
 	*x = TestWebhookRequest{}
-	mi := &file_smeshery_v1_actions_proto_msgTypes[43]
+	mi := &file_smeshery_v1_actions_proto_msgTypes[44]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3205,7 +3277,7 @@ func (x *TestWebhookRequest) String() string {
 func (*TestWebhookRequest) ProtoMessage() {}
 
 func (x *TestWebhookRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_smeshery_v1_actions_proto_msgTypes[43]
+	mi := &file_smeshery_v1_actions_proto_msgTypes[44]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3218,7 +3290,7 @@ func (x *TestWebhookRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use TestWebhookRequest.ProtoReflect.Descriptor instead.
 func (*TestWebhookRequest) Descriptor() ([]byte, []int) {
-	return file_smeshery_v1_actions_proto_rawDescGZIP(), []int{43}
+	return file_smeshery_v1_actions_proto_rawDescGZIP(), []int{44}
 }
 
 type ListActionsRequest struct {
@@ -3231,7 +3303,7 @@ type ListActionsRequest struct {
 
 func (x *ListActionsRequest) Reset() {
 	*x = ListActionsRequest{}
-	mi := &file_smeshery_v1_actions_proto_msgTypes[44]
+	mi := &file_smeshery_v1_actions_proto_msgTypes[45]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3243,7 +3315,7 @@ func (x *ListActionsRequest) String() string {
 func (*ListActionsRequest) ProtoMessage() {}
 
 func (x *ListActionsRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_smeshery_v1_actions_proto_msgTypes[44]
+	mi := &file_smeshery_v1_actions_proto_msgTypes[45]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3256,7 +3328,7 @@ func (x *ListActionsRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ListActionsRequest.ProtoReflect.Descriptor instead.
 func (*ListActionsRequest) Descriptor() ([]byte, []int) {
-	return file_smeshery_v1_actions_proto_rawDescGZIP(), []int{44}
+	return file_smeshery_v1_actions_proto_rawDescGZIP(), []int{45}
 }
 
 func (x *ListActionsRequest) GetBefore() int64 {
@@ -3276,7 +3348,7 @@ type ListActionsResponse struct {
 
 func (x *ListActionsResponse) Reset() {
 	*x = ListActionsResponse{}
-	mi := &file_smeshery_v1_actions_proto_msgTypes[45]
+	mi := &file_smeshery_v1_actions_proto_msgTypes[46]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3288,7 +3360,7 @@ func (x *ListActionsResponse) String() string {
 func (*ListActionsResponse) ProtoMessage() {}
 
 func (x *ListActionsResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_smeshery_v1_actions_proto_msgTypes[45]
+	mi := &file_smeshery_v1_actions_proto_msgTypes[46]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3301,7 +3373,7 @@ func (x *ListActionsResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ListActionsResponse.ProtoReflect.Descriptor instead.
 func (*ListActionsResponse) Descriptor() ([]byte, []int) {
-	return file_smeshery_v1_actions_proto_rawDescGZIP(), []int{45}
+	return file_smeshery_v1_actions_proto_rawDescGZIP(), []int{46}
 }
 
 func (x *ListActionsResponse) GetActions() []*Action {
@@ -3346,7 +3418,7 @@ const file_smeshery_v1_actions_proto_rawDesc = "" +
 	"\x04keys\x18\x03 \x01(\rR\x04keys\"\x11\n" +
 	"\x0fSaveKeysRequest\"\x16\n" +
 	"\x14StartSmeshingRequest\"\x15\n" +
-	"\x13StopSmeshingRequest\"\x83\x02\n" +
+	"\x13StopSmeshingRequest\"\xfd\x02\n" +
 	"\x14AddIdentitiesRequest\x12\x14\n" +
 	"\x05count\x18\x01 \x01(\rR\x05count\x12\x16\n" +
 	"\x06prefix\x18\x02 \x01(\tR\x06prefix\x12\x14\n" +
@@ -3357,10 +3429,25 @@ const file_smeshery_v1_actions_proto_rawDesc = "" +
 	"\bschedule\x18\n" +
 	" \x01(\tR\bschedule\x12\x17\n" +
 	"\adry_run\x18\v \x01(\bR\x06dryRun\x12\"\n" +
-	"\fconfirmation\x18\f \x01(\tR\fconfirmation\"L\n" +
+	"\fconfirmation\x18\f \x01(\tR\fconfirmation\x12?\n" +
+	"\x04tags\x18\r \x03(\v2+.smeshery.v1.AddIdentitiesRequest.TagsEntryR\x04tags\x1a7\n" +
+	"\tTagsEntry\x12\x10\n" +
+	"\x03key\x18\x01 \x01(\tR\x03key\x12\x14\n" +
+	"\x05value\x18\x02 \x01(\tR\x05value:\x028\x01\"l\n" +
 	"\x12SetCoinbaseRequest\x12\x1a\n" +
 	"\bcoinbase\x18\x01 \x01(\tR\bcoinbase\x12\x1a\n" +
-	"\bidentity\x18\x02 \x01(\tR\bidentity\"\x95\x01\n" +
+	"\bidentity\x18\x02 \x01(\tR\bidentity\x12\x1e\n" +
+	"\n" +
+	"identities\x18\x03 \x03(\tR\n" +
+	"identities\"\xa4\x01\n" +
+	"\x0eSetTagsRequest\x12\x1e\n" +
+	"\n" +
+	"identities\x18\x01 \x03(\tR\n" +
+	"identities\x129\n" +
+	"\x04tags\x18\x02 \x03(\v2%.smeshery.v1.SetTagsRequest.TagsEntryR\x04tags\x1a7\n" +
+	"\tTagsEntry\x12\x10\n" +
+	"\x03key\x18\x01 \x01(\tR\x03key\x12\x14\n" +
+	"\x05value\x18\x02 \x01(\tR\x05value:\x028\x01\"\x95\x01\n" +
 	"\x12SetScheduleRequest\x12\x1e\n" +
 	"\n" +
 	"identities\x18\x01 \x03(\tR\n" +
@@ -3567,12 +3654,13 @@ const file_smeshery_v1_actions_proto_rawDesc = "" +
 	"\x17WORKER_ROLE_UNSPECIFIED\x10\x00\x12\x17\n" +
 	"\x13WORKER_ROLE_STORAGE\x10\x01\x12\x13\n" +
 	"\x0fWORKER_ROLE_GPU\x10\x02\x12\x15\n" +
-	"\x11WORKER_ROLE_K2POW\x10\x032\x8c\x11\n" +
+	"\x11WORKER_ROLE_K2POW\x10\x032\xc9\x11\n" +
 	"\rActionService\x12G\n" +
 	"\rStartSmeshing\x12!.smeshery.v1.StartSmeshingRequest\x1a\x13.smeshery.v1.Action\x12E\n" +
 	"\fStopSmeshing\x12 .smeshery.v1.StopSmeshingRequest\x1a\x13.smeshery.v1.Action\x12G\n" +
 	"\rAddIdentities\x12!.smeshery.v1.AddIdentitiesRequest\x1a\x13.smeshery.v1.Action\x12C\n" +
-	"\vSetCoinbase\x12\x1f.smeshery.v1.SetCoinbaseRequest\x1a\x13.smeshery.v1.Action\x12P\n" +
+	"\vSetCoinbase\x12\x1f.smeshery.v1.SetCoinbaseRequest\x1a\x13.smeshery.v1.Action\x12;\n" +
+	"\aSetTags\x12\x1b.smeshery.v1.SetTagsRequest\x1a\x13.smeshery.v1.Action\x12P\n" +
 	"\vSetSchedule\x12\x1f.smeshery.v1.SetScheduleRequest\x1a .smeshery.v1.SetScheduleResponse\x12I\n" +
 	"\x0eInitializeData\x12\".smeshery.v1.InitializeDataRequest\x1a\x13.smeshery.v1.Action\x12?\n" +
 	"\tCheckData\x12\x1d.smeshery.v1.CheckDataRequest\x1a\x13.smeshery.v1.Action\x12G\n" +
@@ -3613,7 +3701,7 @@ func file_smeshery_v1_actions_proto_rawDescGZIP() []byte {
 }
 
 var file_smeshery_v1_actions_proto_enumTypes = make([]protoimpl.EnumInfo, 2)
-var file_smeshery_v1_actions_proto_msgTypes = make([]protoimpl.MessageInfo, 46)
+var file_smeshery_v1_actions_proto_msgTypes = make([]protoimpl.MessageInfo, 49)
 var file_smeshery_v1_actions_proto_goTypes = []any{
 	(ScheduleCost)(0),                 // 0: smeshery.v1.ScheduleCost
 	(WorkerRole)(0),                   // 1: smeshery.v1.WorkerRole
@@ -3627,132 +3715,139 @@ var file_smeshery_v1_actions_proto_goTypes = []any{
 	(*StopSmeshingRequest)(nil),       // 9: smeshery.v1.StopSmeshingRequest
 	(*AddIdentitiesRequest)(nil),      // 10: smeshery.v1.AddIdentitiesRequest
 	(*SetCoinbaseRequest)(nil),        // 11: smeshery.v1.SetCoinbaseRequest
-	(*SetScheduleRequest)(nil),        // 12: smeshery.v1.SetScheduleRequest
-	(*SetScheduleResponse)(nil),       // 13: smeshery.v1.SetScheduleResponse
-	(*ScheduleChange)(nil),            // 14: smeshery.v1.ScheduleChange
-	(*InitializeDataRequest)(nil),     // 15: smeshery.v1.InitializeDataRequest
-	(*CheckDataRequest)(nil),          // 16: smeshery.v1.CheckDataRequest
-	(*SetUnitsRequest)(nil),           // 17: smeshery.v1.SetUnitsRequest
-	(*SetUnitsResponse)(nil),          // 18: smeshery.v1.SetUnitsResponse
-	(*SizeChange)(nil),                // 19: smeshery.v1.SizeChange
-	(*DrainDiskRequest)(nil),          // 20: smeshery.v1.DrainDiskRequest
-	(*DrainDiskResponse)(nil),         // 21: smeshery.v1.DrainDiskResponse
-	(*Change)(nil),                    // 22: smeshery.v1.Change
-	(*MoveIdentitiesRequest)(nil),     // 23: smeshery.v1.MoveIdentitiesRequest
-	(*AddDiskRequest)(nil),            // 24: smeshery.v1.AddDiskRequest
-	(*FillDiskRequest)(nil),           // 25: smeshery.v1.FillDiskRequest
-	(*ReplaceDiskRequest)(nil),        // 26: smeshery.v1.ReplaceDiskRequest
-	(*PruneDataRequest)(nil),          // 27: smeshery.v1.PruneDataRequest
-	(*ForgetDiskRequest)(nil),         // 28: smeshery.v1.ForgetDiskRequest
-	(*InviteWorkerRequest)(nil),       // 29: smeshery.v1.InviteWorkerRequest
-	(*AdmitWorkerRequest)(nil),        // 30: smeshery.v1.AdmitWorkerRequest
-	(*RevokeWorkerRequest)(nil),       // 31: smeshery.v1.RevokeWorkerRequest
-	(*ListWorkersRequest)(nil),        // 32: smeshery.v1.ListWorkersRequest
-	(*ListWorkersResponse)(nil),       // 33: smeshery.v1.ListWorkersResponse
-	(*Enrollment)(nil),                // 34: smeshery.v1.Enrollment
-	(*ReportGPUShortageRequest)(nil),  // 35: smeshery.v1.ReportGPUShortageRequest
-	(*ReportGPUShortageResponse)(nil), // 36: smeshery.v1.ReportGPUShortageResponse
-	(*ImportKeyRequest)(nil),          // 37: smeshery.v1.ImportKeyRequest
-	(*KeyTransfer)(nil),               // 38: smeshery.v1.KeyTransfer
-	(*ImportKeyResponse)(nil),         // 39: smeshery.v1.ImportKeyResponse
-	(*RetireIdentityRequest)(nil),     // 40: smeshery.v1.RetireIdentityRequest
-	(*RetireIdentityResponse)(nil),    // 41: smeshery.v1.RetireIdentityResponse
-	(*ExportIdentityRequest)(nil),     // 42: smeshery.v1.ExportIdentityRequest
-	(*ExportIdentityResponse)(nil),    // 43: smeshery.v1.ExportIdentityResponse
-	(*SetLogLevelRequest)(nil),        // 44: smeshery.v1.SetLogLevelRequest
-	(*TestWebhookRequest)(nil),        // 45: smeshery.v1.TestWebhookRequest
-	(*ListActionsRequest)(nil),        // 46: smeshery.v1.ListActionsRequest
-	(*ListActionsResponse)(nil),       // 47: smeshery.v1.ListActionsResponse
-	(*timestamppb.Timestamp)(nil),     // 48: google.protobuf.Timestamp
-	(*StorageWorker)(nil),             // 49: smeshery.v1.StorageWorker
-	(*IdentityOptions)(nil),           // 50: smeshery.v1.IdentityOptions
+	(*SetTagsRequest)(nil),            // 12: smeshery.v1.SetTagsRequest
+	(*SetScheduleRequest)(nil),        // 13: smeshery.v1.SetScheduleRequest
+	(*SetScheduleResponse)(nil),       // 14: smeshery.v1.SetScheduleResponse
+	(*ScheduleChange)(nil),            // 15: smeshery.v1.ScheduleChange
+	(*InitializeDataRequest)(nil),     // 16: smeshery.v1.InitializeDataRequest
+	(*CheckDataRequest)(nil),          // 17: smeshery.v1.CheckDataRequest
+	(*SetUnitsRequest)(nil),           // 18: smeshery.v1.SetUnitsRequest
+	(*SetUnitsResponse)(nil),          // 19: smeshery.v1.SetUnitsResponse
+	(*SizeChange)(nil),                // 20: smeshery.v1.SizeChange
+	(*DrainDiskRequest)(nil),          // 21: smeshery.v1.DrainDiskRequest
+	(*DrainDiskResponse)(nil),         // 22: smeshery.v1.DrainDiskResponse
+	(*Change)(nil),                    // 23: smeshery.v1.Change
+	(*MoveIdentitiesRequest)(nil),     // 24: smeshery.v1.MoveIdentitiesRequest
+	(*AddDiskRequest)(nil),            // 25: smeshery.v1.AddDiskRequest
+	(*FillDiskRequest)(nil),           // 26: smeshery.v1.FillDiskRequest
+	(*ReplaceDiskRequest)(nil),        // 27: smeshery.v1.ReplaceDiskRequest
+	(*PruneDataRequest)(nil),          // 28: smeshery.v1.PruneDataRequest
+	(*ForgetDiskRequest)(nil),         // 29: smeshery.v1.ForgetDiskRequest
+	(*InviteWorkerRequest)(nil),       // 30: smeshery.v1.InviteWorkerRequest
+	(*AdmitWorkerRequest)(nil),        // 31: smeshery.v1.AdmitWorkerRequest
+	(*RevokeWorkerRequest)(nil),       // 32: smeshery.v1.RevokeWorkerRequest
+	(*ListWorkersRequest)(nil),        // 33: smeshery.v1.ListWorkersRequest
+	(*ListWorkersResponse)(nil),       // 34: smeshery.v1.ListWorkersResponse
+	(*Enrollment)(nil),                // 35: smeshery.v1.Enrollment
+	(*ReportGPUShortageRequest)(nil),  // 36: smeshery.v1.ReportGPUShortageRequest
+	(*ReportGPUShortageResponse)(nil), // 37: smeshery.v1.ReportGPUShortageResponse
+	(*ImportKeyRequest)(nil),          // 38: smeshery.v1.ImportKeyRequest
+	(*KeyTransfer)(nil),               // 39: smeshery.v1.KeyTransfer
+	(*ImportKeyResponse)(nil),         // 40: smeshery.v1.ImportKeyResponse
+	(*RetireIdentityRequest)(nil),     // 41: smeshery.v1.RetireIdentityRequest
+	(*RetireIdentityResponse)(nil),    // 42: smeshery.v1.RetireIdentityResponse
+	(*ExportIdentityRequest)(nil),     // 43: smeshery.v1.ExportIdentityRequest
+	(*ExportIdentityResponse)(nil),    // 44: smeshery.v1.ExportIdentityResponse
+	(*SetLogLevelRequest)(nil),        // 45: smeshery.v1.SetLogLevelRequest
+	(*TestWebhookRequest)(nil),        // 46: smeshery.v1.TestWebhookRequest
+	(*ListActionsRequest)(nil),        // 47: smeshery.v1.ListActionsRequest
+	(*ListActionsResponse)(nil),       // 48: smeshery.v1.ListActionsResponse
+	nil,                               // 49: smeshery.v1.AddIdentitiesRequest.TagsEntry
+	nil,                               // 50: smeshery.v1.SetTagsRequest.TagsEntry
+	(*timestamppb.Timestamp)(nil),     // 51: google.protobuf.Timestamp
+	(*StorageWorker)(nil),             // 52: smeshery.v1.StorageWorker
+	(*IdentityOptions)(nil),           // 53: smeshery.v1.IdentityOptions
 }
 var file_smeshery_v1_actions_proto_depIdxs = []int32{
-	48, // 0: smeshery.v1.Action.time:type_name -> google.protobuf.Timestamp
-	22, // 1: smeshery.v1.Action.preview:type_name -> smeshery.v1.Change
+	51, // 0: smeshery.v1.Action.time:type_name -> google.protobuf.Timestamp
+	23, // 1: smeshery.v1.Action.preview:type_name -> smeshery.v1.Change
 	2,  // 2: smeshery.v1.ConfirmDepartureResponse.action:type_name -> smeshery.v1.Action
 	2,  // 3: smeshery.v1.CreateBackupResponse.action:type_name -> smeshery.v1.Action
-	2,  // 4: smeshery.v1.SetScheduleResponse.action:type_name -> smeshery.v1.Action
-	14, // 5: smeshery.v1.SetScheduleResponse.changes:type_name -> smeshery.v1.ScheduleChange
-	0,  // 6: smeshery.v1.ScheduleChange.cost:type_name -> smeshery.v1.ScheduleCost
-	48, // 7: smeshery.v1.ScheduleChange.registration_closes:type_name -> google.protobuf.Timestamp
-	2,  // 8: smeshery.v1.SetUnitsResponse.action:type_name -> smeshery.v1.Action
-	19, // 9: smeshery.v1.SetUnitsResponse.changes:type_name -> smeshery.v1.SizeChange
-	2,  // 10: smeshery.v1.DrainDiskResponse.action:type_name -> smeshery.v1.Action
-	2,  // 11: smeshery.v1.Change.action:type_name -> smeshery.v1.Action
-	1,  // 12: smeshery.v1.InviteWorkerRequest.role:type_name -> smeshery.v1.WorkerRole
-	49, // 13: smeshery.v1.ListWorkersResponse.workers:type_name -> smeshery.v1.StorageWorker
-	34, // 14: smeshery.v1.ListWorkersResponse.enrollments:type_name -> smeshery.v1.Enrollment
-	1,  // 15: smeshery.v1.Enrollment.role:type_name -> smeshery.v1.WorkerRole
-	48, // 16: smeshery.v1.Enrollment.joined:type_name -> google.protobuf.Timestamp
-	48, // 17: smeshery.v1.Enrollment.invited_until:type_name -> google.protobuf.Timestamp
-	38, // 18: smeshery.v1.ImportKeyRequest.transfer:type_name -> smeshery.v1.KeyTransfer
-	50, // 19: smeshery.v1.ImportKeyRequest.options:type_name -> smeshery.v1.IdentityOptions
-	48, // 20: smeshery.v1.RetireIdentityResponse.since:type_name -> google.protobuf.Timestamp
-	2,  // 21: smeshery.v1.ListActionsResponse.actions:type_name -> smeshery.v1.Action
-	8,  // 22: smeshery.v1.ActionService.StartSmeshing:input_type -> smeshery.v1.StartSmeshingRequest
-	9,  // 23: smeshery.v1.ActionService.StopSmeshing:input_type -> smeshery.v1.StopSmeshingRequest
-	10, // 24: smeshery.v1.ActionService.AddIdentities:input_type -> smeshery.v1.AddIdentitiesRequest
-	11, // 25: smeshery.v1.ActionService.SetCoinbase:input_type -> smeshery.v1.SetCoinbaseRequest
-	12, // 26: smeshery.v1.ActionService.SetSchedule:input_type -> smeshery.v1.SetScheduleRequest
-	15, // 27: smeshery.v1.ActionService.InitializeData:input_type -> smeshery.v1.InitializeDataRequest
-	16, // 28: smeshery.v1.ActionService.CheckData:input_type -> smeshery.v1.CheckDataRequest
-	17, // 29: smeshery.v1.ActionService.SetUnits:input_type -> smeshery.v1.SetUnitsRequest
-	20, // 30: smeshery.v1.ActionService.DrainDisk:input_type -> smeshery.v1.DrainDiskRequest
-	23, // 31: smeshery.v1.ActionService.MoveIdentities:input_type -> smeshery.v1.MoveIdentitiesRequest
-	24, // 32: smeshery.v1.ActionService.AddDisk:input_type -> smeshery.v1.AddDiskRequest
-	25, // 33: smeshery.v1.ActionService.FillDisk:input_type -> smeshery.v1.FillDiskRequest
-	26, // 34: smeshery.v1.ActionService.ReplaceDisk:input_type -> smeshery.v1.ReplaceDiskRequest
-	27, // 35: smeshery.v1.ActionService.PruneData:input_type -> smeshery.v1.PruneDataRequest
-	28, // 36: smeshery.v1.ActionService.ForgetDisk:input_type -> smeshery.v1.ForgetDiskRequest
-	29, // 37: smeshery.v1.ActionService.InviteWorker:input_type -> smeshery.v1.InviteWorkerRequest
-	31, // 38: smeshery.v1.ActionService.RevokeWorker:input_type -> smeshery.v1.RevokeWorkerRequest
-	30, // 39: smeshery.v1.ActionService.AdmitWorker:input_type -> smeshery.v1.AdmitWorkerRequest
-	32, // 40: smeshery.v1.ActionService.ListWorkers:input_type -> smeshery.v1.ListWorkersRequest
-	35, // 41: smeshery.v1.ActionService.ReportGPUShortage:input_type -> smeshery.v1.ReportGPUShortageRequest
-	37, // 42: smeshery.v1.ActionService.ImportKey:input_type -> smeshery.v1.ImportKeyRequest
-	40, // 43: smeshery.v1.ActionService.RetireIdentity:input_type -> smeshery.v1.RetireIdentityRequest
-	42, // 44: smeshery.v1.ActionService.ExportIdentity:input_type -> smeshery.v1.ExportIdentityRequest
-	5,  // 45: smeshery.v1.ActionService.CreateBackup:input_type -> smeshery.v1.CreateBackupRequest
-	7,  // 46: smeshery.v1.ActionService.SaveKeys:input_type -> smeshery.v1.SaveKeysRequest
-	3,  // 47: smeshery.v1.ActionService.ConfirmDeparture:input_type -> smeshery.v1.ConfirmDepartureRequest
-	44, // 48: smeshery.v1.ActionService.SetLogLevel:input_type -> smeshery.v1.SetLogLevelRequest
-	45, // 49: smeshery.v1.ActionService.TestWebhook:input_type -> smeshery.v1.TestWebhookRequest
-	46, // 50: smeshery.v1.ActionService.ListActions:input_type -> smeshery.v1.ListActionsRequest
-	2,  // 51: smeshery.v1.ActionService.StartSmeshing:output_type -> smeshery.v1.Action
-	2,  // 52: smeshery.v1.ActionService.StopSmeshing:output_type -> smeshery.v1.Action
-	2,  // 53: smeshery.v1.ActionService.AddIdentities:output_type -> smeshery.v1.Action
-	2,  // 54: smeshery.v1.ActionService.SetCoinbase:output_type -> smeshery.v1.Action
-	13, // 55: smeshery.v1.ActionService.SetSchedule:output_type -> smeshery.v1.SetScheduleResponse
-	2,  // 56: smeshery.v1.ActionService.InitializeData:output_type -> smeshery.v1.Action
-	2,  // 57: smeshery.v1.ActionService.CheckData:output_type -> smeshery.v1.Action
-	18, // 58: smeshery.v1.ActionService.SetUnits:output_type -> smeshery.v1.SetUnitsResponse
-	21, // 59: smeshery.v1.ActionService.DrainDisk:output_type -> smeshery.v1.DrainDiskResponse
-	22, // 60: smeshery.v1.ActionService.MoveIdentities:output_type -> smeshery.v1.Change
-	22, // 61: smeshery.v1.ActionService.AddDisk:output_type -> smeshery.v1.Change
-	22, // 62: smeshery.v1.ActionService.FillDisk:output_type -> smeshery.v1.Change
-	22, // 63: smeshery.v1.ActionService.ReplaceDisk:output_type -> smeshery.v1.Change
-	22, // 64: smeshery.v1.ActionService.PruneData:output_type -> smeshery.v1.Change
-	22, // 65: smeshery.v1.ActionService.ForgetDisk:output_type -> smeshery.v1.Change
-	22, // 66: smeshery.v1.ActionService.InviteWorker:output_type -> smeshery.v1.Change
-	22, // 67: smeshery.v1.ActionService.RevokeWorker:output_type -> smeshery.v1.Change
-	22, // 68: smeshery.v1.ActionService.AdmitWorker:output_type -> smeshery.v1.Change
-	33, // 69: smeshery.v1.ActionService.ListWorkers:output_type -> smeshery.v1.ListWorkersResponse
-	36, // 70: smeshery.v1.ActionService.ReportGPUShortage:output_type -> smeshery.v1.ReportGPUShortageResponse
-	39, // 71: smeshery.v1.ActionService.ImportKey:output_type -> smeshery.v1.ImportKeyResponse
-	41, // 72: smeshery.v1.ActionService.RetireIdentity:output_type -> smeshery.v1.RetireIdentityResponse
-	43, // 73: smeshery.v1.ActionService.ExportIdentity:output_type -> smeshery.v1.ExportIdentityResponse
-	6,  // 74: smeshery.v1.ActionService.CreateBackup:output_type -> smeshery.v1.CreateBackupResponse
-	2,  // 75: smeshery.v1.ActionService.SaveKeys:output_type -> smeshery.v1.Action
-	4,  // 76: smeshery.v1.ActionService.ConfirmDeparture:output_type -> smeshery.v1.ConfirmDepartureResponse
-	2,  // 77: smeshery.v1.ActionService.SetLogLevel:output_type -> smeshery.v1.Action
-	2,  // 78: smeshery.v1.ActionService.TestWebhook:output_type -> smeshery.v1.Action
-	47, // 79: smeshery.v1.ActionService.ListActions:output_type -> smeshery.v1.ListActionsResponse
-	51, // [51:80] is the sub-list for method output_type
-	22, // [22:51] is the sub-list for method input_type
-	22, // [22:22] is the sub-list for extension type_name
-	22, // [22:22] is the sub-list for extension extendee
-	0,  // [0:22] is the sub-list for field type_name
+	49, // 4: smeshery.v1.AddIdentitiesRequest.tags:type_name -> smeshery.v1.AddIdentitiesRequest.TagsEntry
+	50, // 5: smeshery.v1.SetTagsRequest.tags:type_name -> smeshery.v1.SetTagsRequest.TagsEntry
+	2,  // 6: smeshery.v1.SetScheduleResponse.action:type_name -> smeshery.v1.Action
+	15, // 7: smeshery.v1.SetScheduleResponse.changes:type_name -> smeshery.v1.ScheduleChange
+	0,  // 8: smeshery.v1.ScheduleChange.cost:type_name -> smeshery.v1.ScheduleCost
+	51, // 9: smeshery.v1.ScheduleChange.registration_closes:type_name -> google.protobuf.Timestamp
+	2,  // 10: smeshery.v1.SetUnitsResponse.action:type_name -> smeshery.v1.Action
+	20, // 11: smeshery.v1.SetUnitsResponse.changes:type_name -> smeshery.v1.SizeChange
+	2,  // 12: smeshery.v1.DrainDiskResponse.action:type_name -> smeshery.v1.Action
+	2,  // 13: smeshery.v1.Change.action:type_name -> smeshery.v1.Action
+	1,  // 14: smeshery.v1.InviteWorkerRequest.role:type_name -> smeshery.v1.WorkerRole
+	52, // 15: smeshery.v1.ListWorkersResponse.workers:type_name -> smeshery.v1.StorageWorker
+	35, // 16: smeshery.v1.ListWorkersResponse.enrollments:type_name -> smeshery.v1.Enrollment
+	1,  // 17: smeshery.v1.Enrollment.role:type_name -> smeshery.v1.WorkerRole
+	51, // 18: smeshery.v1.Enrollment.joined:type_name -> google.protobuf.Timestamp
+	51, // 19: smeshery.v1.Enrollment.invited_until:type_name -> google.protobuf.Timestamp
+	39, // 20: smeshery.v1.ImportKeyRequest.transfer:type_name -> smeshery.v1.KeyTransfer
+	53, // 21: smeshery.v1.ImportKeyRequest.options:type_name -> smeshery.v1.IdentityOptions
+	51, // 22: smeshery.v1.RetireIdentityResponse.since:type_name -> google.protobuf.Timestamp
+	2,  // 23: smeshery.v1.ListActionsResponse.actions:type_name -> smeshery.v1.Action
+	8,  // 24: smeshery.v1.ActionService.StartSmeshing:input_type -> smeshery.v1.StartSmeshingRequest
+	9,  // 25: smeshery.v1.ActionService.StopSmeshing:input_type -> smeshery.v1.StopSmeshingRequest
+	10, // 26: smeshery.v1.ActionService.AddIdentities:input_type -> smeshery.v1.AddIdentitiesRequest
+	11, // 27: smeshery.v1.ActionService.SetCoinbase:input_type -> smeshery.v1.SetCoinbaseRequest
+	12, // 28: smeshery.v1.ActionService.SetTags:input_type -> smeshery.v1.SetTagsRequest
+	13, // 29: smeshery.v1.ActionService.SetSchedule:input_type -> smeshery.v1.SetScheduleRequest
+	16, // 30: smeshery.v1.ActionService.InitializeData:input_type -> smeshery.v1.InitializeDataRequest
+	17, // 31: smeshery.v1.ActionService.CheckData:input_type -> smeshery.v1.CheckDataRequest
+	18, // 32: smeshery.v1.ActionService.SetUnits:input_type -> smeshery.v1.SetUnitsRequest
+	21, // 33: smeshery.v1.ActionService.DrainDisk:input_type -> smeshery.v1.DrainDiskRequest
+	24, // 34: smeshery.v1.ActionService.MoveIdentities:input_type -> smeshery.v1.MoveIdentitiesRequest
+	25, // 35: smeshery.v1.ActionService.AddDisk:input_type -> smeshery.v1.AddDiskRequest
+	26, // 36: smeshery.v1.ActionService.FillDisk:input_type -> smeshery.v1.FillDiskRequest
+	27, // 37: smeshery.v1.ActionService.ReplaceDisk:input_type -> smeshery.v1.ReplaceDiskRequest
+	28, // 38: smeshery.v1.ActionService.PruneData:input_type -> smeshery.v1.PruneDataRequest
+	29, // 39: smeshery.v1.ActionService.ForgetDisk:input_type -> smeshery.v1.ForgetDiskRequest
+	30, // 40: smeshery.v1.ActionService.InviteWorker:input_type -> smeshery.v1.InviteWorkerRequest
+	32, // 41: smeshery.v1.ActionService.RevokeWorker:input_type -> smeshery.v1.RevokeWorkerRequest
+	31, // 42: smeshery.v1.ActionService.AdmitWorker:input_type -> smeshery.v1.AdmitWorkerRequest
+	33, // 43: smeshery.v1.ActionService.ListWorkers:input_type -> smeshery.v1.ListWorkersRequest
+	36, // 44: smeshery.v1.ActionService.ReportGPUShortage:input_type -> smeshery.v1.ReportGPUShortageRequest
+	38, // 45: smeshery.v1.ActionService.ImportKey:input_type -> smeshery.v1.ImportKeyRequest
+	41, // 46: smeshery.v1.ActionService.RetireIdentity:input_type -> smeshery.v1.RetireIdentityRequest
+	43, // 47: smeshery.v1.ActionService.ExportIdentity:input_type -> smeshery.v1.ExportIdentityRequest
+	5,  // 48: smeshery.v1.ActionService.CreateBackup:input_type -> smeshery.v1.CreateBackupRequest
+	7,  // 49: smeshery.v1.ActionService.SaveKeys:input_type -> smeshery.v1.SaveKeysRequest
+	3,  // 50: smeshery.v1.ActionService.ConfirmDeparture:input_type -> smeshery.v1.ConfirmDepartureRequest
+	45, // 51: smeshery.v1.ActionService.SetLogLevel:input_type -> smeshery.v1.SetLogLevelRequest
+	46, // 52: smeshery.v1.ActionService.TestWebhook:input_type -> smeshery.v1.TestWebhookRequest
+	47, // 53: smeshery.v1.ActionService.ListActions:input_type -> smeshery.v1.ListActionsRequest
+	2,  // 54: smeshery.v1.ActionService.StartSmeshing:output_type -> smeshery.v1.Action
+	2,  // 55: smeshery.v1.ActionService.StopSmeshing:output_type -> smeshery.v1.Action
+	2,  // 56: smeshery.v1.ActionService.AddIdentities:output_type -> smeshery.v1.Action
+	2,  // 57: smeshery.v1.ActionService.SetCoinbase:output_type -> smeshery.v1.Action
+	2,  // 58: smeshery.v1.ActionService.SetTags:output_type -> smeshery.v1.Action
+	14, // 59: smeshery.v1.ActionService.SetSchedule:output_type -> smeshery.v1.SetScheduleResponse
+	2,  // 60: smeshery.v1.ActionService.InitializeData:output_type -> smeshery.v1.Action
+	2,  // 61: smeshery.v1.ActionService.CheckData:output_type -> smeshery.v1.Action
+	19, // 62: smeshery.v1.ActionService.SetUnits:output_type -> smeshery.v1.SetUnitsResponse
+	22, // 63: smeshery.v1.ActionService.DrainDisk:output_type -> smeshery.v1.DrainDiskResponse
+	23, // 64: smeshery.v1.ActionService.MoveIdentities:output_type -> smeshery.v1.Change
+	23, // 65: smeshery.v1.ActionService.AddDisk:output_type -> smeshery.v1.Change
+	23, // 66: smeshery.v1.ActionService.FillDisk:output_type -> smeshery.v1.Change
+	23, // 67: smeshery.v1.ActionService.ReplaceDisk:output_type -> smeshery.v1.Change
+	23, // 68: smeshery.v1.ActionService.PruneData:output_type -> smeshery.v1.Change
+	23, // 69: smeshery.v1.ActionService.ForgetDisk:output_type -> smeshery.v1.Change
+	23, // 70: smeshery.v1.ActionService.InviteWorker:output_type -> smeshery.v1.Change
+	23, // 71: smeshery.v1.ActionService.RevokeWorker:output_type -> smeshery.v1.Change
+	23, // 72: smeshery.v1.ActionService.AdmitWorker:output_type -> smeshery.v1.Change
+	34, // 73: smeshery.v1.ActionService.ListWorkers:output_type -> smeshery.v1.ListWorkersResponse
+	37, // 74: smeshery.v1.ActionService.ReportGPUShortage:output_type -> smeshery.v1.ReportGPUShortageResponse
+	40, // 75: smeshery.v1.ActionService.ImportKey:output_type -> smeshery.v1.ImportKeyResponse
+	42, // 76: smeshery.v1.ActionService.RetireIdentity:output_type -> smeshery.v1.RetireIdentityResponse
+	44, // 77: smeshery.v1.ActionService.ExportIdentity:output_type -> smeshery.v1.ExportIdentityResponse
+	6,  // 78: smeshery.v1.ActionService.CreateBackup:output_type -> smeshery.v1.CreateBackupResponse
+	2,  // 79: smeshery.v1.ActionService.SaveKeys:output_type -> smeshery.v1.Action
+	4,  // 80: smeshery.v1.ActionService.ConfirmDeparture:output_type -> smeshery.v1.ConfirmDepartureResponse
+	2,  // 81: smeshery.v1.ActionService.SetLogLevel:output_type -> smeshery.v1.Action
+	2,  // 82: smeshery.v1.ActionService.TestWebhook:output_type -> smeshery.v1.Action
+	48, // 83: smeshery.v1.ActionService.ListActions:output_type -> smeshery.v1.ListActionsResponse
+	54, // [54:84] is the sub-list for method output_type
+	24, // [24:54] is the sub-list for method input_type
+	24, // [24:24] is the sub-list for extension type_name
+	24, // [24:24] is the sub-list for extension extendee
+	0,  // [0:24] is the sub-list for field type_name
 }
 
 func init() { file_smeshery_v1_actions_proto_init() }
@@ -3767,7 +3862,7 @@ func file_smeshery_v1_actions_proto_init() {
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_smeshery_v1_actions_proto_rawDesc), len(file_smeshery_v1_actions_proto_rawDesc)),
 			NumEnums:      2,
-			NumMessages:   46,
+			NumMessages:   49,
 			NumExtensions: 0,
 			NumServices:   1,
 		},

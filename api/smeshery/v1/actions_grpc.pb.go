@@ -23,6 +23,7 @@ const (
 	ActionService_StopSmeshing_FullMethodName      = "/smeshery.v1.ActionService/StopSmeshing"
 	ActionService_AddIdentities_FullMethodName     = "/smeshery.v1.ActionService/AddIdentities"
 	ActionService_SetCoinbase_FullMethodName       = "/smeshery.v1.ActionService/SetCoinbase"
+	ActionService_SetTags_FullMethodName           = "/smeshery.v1.ActionService/SetTags"
 	ActionService_SetSchedule_FullMethodName       = "/smeshery.v1.ActionService/SetSchedule"
 	ActionService_InitializeData_FullMethodName    = "/smeshery.v1.ActionService/InitializeData"
 	ActionService_CheckData_FullMethodName         = "/smeshery.v1.ActionService/CheckData"
@@ -71,6 +72,8 @@ type ActionServiceClient interface {
 	AddIdentities(ctx context.Context, in *AddIdentitiesRequest, opts ...grpc.CallOption) (*Action, error)
 	// SetCoinbase changes the account for rewards, from the next ATX whose proof is not stored yet.
 	SetCoinbase(ctx context.Context, in *SetCoinbaseRequest, opts ...grpc.CallOption) (*Action, error)
+	// SetTags sets or removes tags of identities, all or none. Earlier rewards keep the tags that they had.
+	SetTags(ctx context.Context, in *SetTagsRequest, opts ...grpc.CallOption) (*Action, error)
 	// SetSchedule changes the PoET schedule of identities, all or none. Each finishes its pending ATX first. A dry run is
 	// not audited. FAILED_PRECONDITION: the change may cost an epoch and that was not accepted, or all PoETs of the
 	// schedule state another phase shift.
@@ -186,6 +189,16 @@ func (c *actionServiceClient) SetCoinbase(ctx context.Context, in *SetCoinbaseRe
 	cOpts := append([]grpc.CallOption{grpc.StaticMethod()}, opts...)
 	out := new(Action)
 	err := c.cc.Invoke(ctx, ActionService_SetCoinbase_FullMethodName, in, out, cOpts...)
+	if err != nil {
+		return nil, err
+	}
+	return out, nil
+}
+
+func (c *actionServiceClient) SetTags(ctx context.Context, in *SetTagsRequest, opts ...grpc.CallOption) (*Action, error) {
+	cOpts := append([]grpc.CallOption{grpc.StaticMethod()}, opts...)
+	out := new(Action)
+	err := c.cc.Invoke(ctx, ActionService_SetTags_FullMethodName, in, out, cOpts...)
 	if err != nil {
 		return nil, err
 	}
@@ -463,6 +476,8 @@ type ActionServiceServer interface {
 	AddIdentities(context.Context, *AddIdentitiesRequest) (*Action, error)
 	// SetCoinbase changes the account for rewards, from the next ATX whose proof is not stored yet.
 	SetCoinbase(context.Context, *SetCoinbaseRequest) (*Action, error)
+	// SetTags sets or removes tags of identities, all or none. Earlier rewards keep the tags that they had.
+	SetTags(context.Context, *SetTagsRequest) (*Action, error)
 	// SetSchedule changes the PoET schedule of identities, all or none. Each finishes its pending ATX first. A dry run is
 	// not audited. FAILED_PRECONDITION: the change may cost an epoch and that was not accepted, or all PoETs of the
 	// schedule state another phase shift.
@@ -555,6 +570,9 @@ func (UnimplementedActionServiceServer) AddIdentities(context.Context, *AddIdent
 }
 func (UnimplementedActionServiceServer) SetCoinbase(context.Context, *SetCoinbaseRequest) (*Action, error) {
 	return nil, status.Error(codes.Unimplemented, "method SetCoinbase not implemented")
+}
+func (UnimplementedActionServiceServer) SetTags(context.Context, *SetTagsRequest) (*Action, error) {
+	return nil, status.Error(codes.Unimplemented, "method SetTags not implemented")
 }
 func (UnimplementedActionServiceServer) SetSchedule(context.Context, *SetScheduleRequest) (*SetScheduleResponse, error) {
 	return nil, status.Error(codes.Unimplemented, "method SetSchedule not implemented")
@@ -720,6 +738,24 @@ func _ActionService_SetCoinbase_Handler(srv interface{}, ctx context.Context, de
 	}
 	handler := func(ctx context.Context, req interface{}) (interface{}, error) {
 		return srv.(ActionServiceServer).SetCoinbase(ctx, req.(*SetCoinbaseRequest))
+	}
+	return interceptor(ctx, in, info, handler)
+}
+
+func _ActionService_SetTags_Handler(srv interface{}, ctx context.Context, dec func(interface{}) error, interceptor grpc.UnaryServerInterceptor) (interface{}, error) {
+	in := new(SetTagsRequest)
+	if err := dec(in); err != nil {
+		return nil, err
+	}
+	if interceptor == nil {
+		return srv.(ActionServiceServer).SetTags(ctx, in)
+	}
+	info := &grpc.UnaryServerInfo{
+		Server:     srv,
+		FullMethod: ActionService_SetTags_FullMethodName,
+	}
+	handler := func(ctx context.Context, req interface{}) (interface{}, error) {
+		return srv.(ActionServiceServer).SetTags(ctx, req.(*SetTagsRequest))
 	}
 	return interceptor(ctx, in, info, handler)
 }
@@ -1196,6 +1232,10 @@ var ActionService_ServiceDesc = grpc.ServiceDesc{
 		{
 			MethodName: "SetCoinbase",
 			Handler:    _ActionService_SetCoinbase_Handler,
+		},
+		{
+			MethodName: "SetTags",
+			Handler:    _ActionService_SetTags_Handler,
 		},
 		{
 			MethodName: "SetSchedule",

@@ -6,6 +6,9 @@
 
 // Smeshery's API for operators. Ids are hexadecimal, addresses bech32, amounts in smidge. A time that
 // is unknown is not set. Where a request names an identity by its id, the first eight digits or more are enough.
+//
+// A selector is the name of a key file, an id, a pattern of names such as rack7-*, or conditions on tags such as
+// customer=acme,rack=7. A list of selectors selects the identities that match any of them.
 
 package smesheryv1
 
@@ -2140,7 +2143,7 @@ func (x *Reward) GetTime() *timestamppb.Timestamp {
 
 type ListIdentitiesRequest struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
-	// A part of the name, or the start of the id.
+	// A part of the name, the start of the id, or a selector.
 	Query string `protobuf:"bytes,1,opt,name=query,proto3" json:"query,omitempty"`
 	// The name of an IdentityState, or "attention" for identities with a note; empty is all.
 	State string `protobuf:"bytes,2,opt,name=state,proto3" json:"state,omitempty"`
@@ -2150,7 +2153,9 @@ type ListIdentitiesRequest struct {
 	// At most 1,000, which is also the default.
 	Limit uint32 `protobuf:"varint,5,opt,name=limit,proto3" json:"limit,omitempty"`
 	// Only identities whose data is there: the name of a storage worker, the name of a disk, or WORKER:DISK.
-	Placement     string `protobuf:"bytes,6,opt,name=placement,proto3" json:"placement,omitempty"`
+	Placement string `protobuf:"bytes,6,opt,name=placement,proto3" json:"placement,omitempty"`
+	// Selectors; empty is all identities.
+	Identities    []string `protobuf:"bytes,7,rep,name=identities,proto3" json:"identities,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -2225,6 +2230,13 @@ func (x *ListIdentitiesRequest) GetPlacement() string {
 		return x.Placement
 	}
 	return ""
+}
+
+func (x *ListIdentitiesRequest) GetIdentities() []string {
+	if x != nil {
+		return x.Identities
+	}
+	return nil
 }
 
 type ListIdentitiesResponse struct {
@@ -2424,7 +2436,8 @@ type Identity struct {
 	// The PoET schedule of its pending ATX, or else of its next one. Its deadlines follow from it.
 	Schedule string `protobuf:"bytes,30,opt,name=schedule,proto3" json:"schedule,omitempty"`
 	// Only set if the ATX after the pending one has another schedule.
-	NextSchedule  string `protobuf:"bytes,31,opt,name=next_schedule,json=nextSchedule,proto3" json:"next_schedule,omitempty"`
+	NextSchedule  string            `protobuf:"bytes,31,opt,name=next_schedule,json=nextSchedule,proto3" json:"next_schedule,omitempty"`
+	Tags          map[string]string `protobuf:"bytes,32,rep,name=tags,proto3" json:"tags,omitempty" protobuf_key:"bytes,1,opt,name=key" protobuf_val:"bytes,2,opt,name=value"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -2611,6 +2624,13 @@ func (x *Identity) GetNextSchedule() string {
 		return x.NextSchedule
 	}
 	return ""
+}
+
+func (x *Identity) GetTags() map[string]string {
+	if x != nil {
+		return x.Tags
+	}
+	return nil
 }
 
 // IdentityOptions are the settings of one identity. A zero value selects the setting of the node.
@@ -3132,7 +3152,7 @@ func (x *Progress) GetEta() *timestamppb.Timestamp {
 
 type GetIdentityRequest struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
-	// A name or an id.
+	// A selector that matches one identity.
 	Identity string `protobuf:"bytes,1,opt,name=identity,proto3" json:"identity,omitempty"`
 	// The last of the four epochs to return; 0 is the newest.
 	Epoch         uint32 `protobuf:"varint,2,opt,name=epoch,proto3" json:"epoch,omitempty"`
@@ -5273,8 +5293,8 @@ func (x *Coinbase) GetRecentRewards() uint64 {
 
 type ExportRewardsRequest struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
-	// Names, ids, or patterns of names such as rack7-*. Without identities and without a coinbase, the request is for all
-	// identities that the node has or had.
+	// Selectors. Conditions on tags apply to the tags that an identity had at the start of each reward's layer. Without
+	// identities and without a coinbase, the request is for all identities that the node has or had.
 	Identities []string `protobuf:"bytes,1,rep,name=identities,proto3" json:"identities,omitempty"`
 	// Instead of identities: all rewards for this address, also those that identities of other nodes have earned.
 	Coinbase string `protobuf:"bytes,2,opt,name=coinbase,proto3" json:"coinbase,omitempty"`
@@ -5486,6 +5506,219 @@ func (x *PaidReward) GetSubsidy() uint64 {
 	return 0
 }
 
+type ExportStatementRequest struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// These are as in ExportRewardsRequest.
+	Identities []string `protobuf:"bytes,1,rep,name=identities,proto3" json:"identities,omitempty"`
+	FromLayer  uint32   `protobuf:"varint,2,opt,name=from_layer,json=fromLayer,proto3" json:"from_layer,omitempty"`
+	ToLayer    *uint32  `protobuf:"varint,3,opt,name=to_layer,json=toLayer,proto3,oneof" json:"to_layer,omitempty"`
+	// At most four of: epoch, identity, coinbase, and the keys of tags. tag:epoch is the tag with that key. A reward counts
+	// for the tags that its identity had at the start of its layer. Without groups, there is one row.
+	GroupBy       []string `protobuf:"bytes,4,rep,name=group_by,json=groupBy,proto3" json:"group_by,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *ExportStatementRequest) Reset() {
+	*x = ExportStatementRequest{}
+	mi := &file_smeshery_v1_node_proto_msgTypes[61]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *ExportStatementRequest) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*ExportStatementRequest) ProtoMessage() {}
+
+func (x *ExportStatementRequest) ProtoReflect() protoreflect.Message {
+	mi := &file_smeshery_v1_node_proto_msgTypes[61]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use ExportStatementRequest.ProtoReflect.Descriptor instead.
+func (*ExportStatementRequest) Descriptor() ([]byte, []int) {
+	return file_smeshery_v1_node_proto_rawDescGZIP(), []int{61}
+}
+
+func (x *ExportStatementRequest) GetIdentities() []string {
+	if x != nil {
+		return x.Identities
+	}
+	return nil
+}
+
+func (x *ExportStatementRequest) GetFromLayer() uint32 {
+	if x != nil {
+		return x.FromLayer
+	}
+	return 0
+}
+
+func (x *ExportStatementRequest) GetToLayer() uint32 {
+	if x != nil && x.ToLayer != nil {
+		return *x.ToLayer
+	}
+	return 0
+}
+
+func (x *ExportStatementRequest) GetGroupBy() []string {
+	if x != nil {
+		return x.GroupBy
+	}
+	return nil
+}
+
+// Statement is a part of a statement. Each reward is in exactly one row, and a group without rewards has no row.
+type Statement struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// Sorted by epoch if that is a group, and then by the other groups.
+	Rows          []*StatementRow `protobuf:"bytes,1,rep,name=rows,proto3" json:"rows,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *Statement) Reset() {
+	*x = Statement{}
+	mi := &file_smeshery_v1_node_proto_msgTypes[62]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *Statement) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*Statement) ProtoMessage() {}
+
+func (x *Statement) ProtoReflect() protoreflect.Message {
+	mi := &file_smeshery_v1_node_proto_msgTypes[62]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use Statement.ProtoReflect.Descriptor instead.
+func (*Statement) Descriptor() ([]byte, []int) {
+	return file_smeshery_v1_node_proto_rawDescGZIP(), []int{62}
+}
+
+func (x *Statement) GetRows() []*StatementRow {
+	if x != nil {
+		return x.Rows
+	}
+	return nil
+}
+
+type StatementRow struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// A value for each entry of group_by. It is empty for the rewards without that tag.
+	Groups []string `protobuf:"bytes,1,rep,name=groups,proto3" json:"groups,omitempty"`
+	// The layers that the row covers, both included.
+	FromLayer uint32 `protobuf:"varint,2,opt,name=from_layer,json=fromLayer,proto3" json:"from_layer,omitempty"`
+	ToLayer   uint32 `protobuf:"varint,3,opt,name=to_layer,json=toLayer,proto3" json:"to_layer,omitempty"`
+	// The number of rewards, and the sums of these fields of PaidReward.
+	Rewards uint64 `protobuf:"varint,4,opt,name=rewards,proto3" json:"rewards,omitempty"`
+	Amount  uint64 `protobuf:"varint,5,opt,name=amount,proto3" json:"amount,omitempty"`
+	Subsidy uint64 `protobuf:"varint,6,opt,name=subsidy,proto3" json:"subsidy,omitempty"`
+	// The names of the identities that have earned them, or the ids of those without a name.
+	Identities    []string `protobuf:"bytes,7,rep,name=identities,proto3" json:"identities,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *StatementRow) Reset() {
+	*x = StatementRow{}
+	mi := &file_smeshery_v1_node_proto_msgTypes[63]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *StatementRow) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*StatementRow) ProtoMessage() {}
+
+func (x *StatementRow) ProtoReflect() protoreflect.Message {
+	mi := &file_smeshery_v1_node_proto_msgTypes[63]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use StatementRow.ProtoReflect.Descriptor instead.
+func (*StatementRow) Descriptor() ([]byte, []int) {
+	return file_smeshery_v1_node_proto_rawDescGZIP(), []int{63}
+}
+
+func (x *StatementRow) GetGroups() []string {
+	if x != nil {
+		return x.Groups
+	}
+	return nil
+}
+
+func (x *StatementRow) GetFromLayer() uint32 {
+	if x != nil {
+		return x.FromLayer
+	}
+	return 0
+}
+
+func (x *StatementRow) GetToLayer() uint32 {
+	if x != nil {
+		return x.ToLayer
+	}
+	return 0
+}
+
+func (x *StatementRow) GetRewards() uint64 {
+	if x != nil {
+		return x.Rewards
+	}
+	return 0
+}
+
+func (x *StatementRow) GetAmount() uint64 {
+	if x != nil {
+		return x.Amount
+	}
+	return 0
+}
+
+func (x *StatementRow) GetSubsidy() uint64 {
+	if x != nil {
+		return x.Subsidy
+	}
+	return 0
+}
+
+func (x *StatementRow) GetIdentities() []string {
+	if x != nil {
+		return x.Identities
+	}
+	return nil
+}
+
 type ListPeersRequest struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
 	unknownFields protoimpl.UnknownFields
@@ -5494,7 +5727,7 @@ type ListPeersRequest struct {
 
 func (x *ListPeersRequest) Reset() {
 	*x = ListPeersRequest{}
-	mi := &file_smeshery_v1_node_proto_msgTypes[61]
+	mi := &file_smeshery_v1_node_proto_msgTypes[64]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5506,7 +5739,7 @@ func (x *ListPeersRequest) String() string {
 func (*ListPeersRequest) ProtoMessage() {}
 
 func (x *ListPeersRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_smeshery_v1_node_proto_msgTypes[61]
+	mi := &file_smeshery_v1_node_proto_msgTypes[64]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5519,7 +5752,7 @@ func (x *ListPeersRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ListPeersRequest.ProtoReflect.Descriptor instead.
 func (*ListPeersRequest) Descriptor() ([]byte, []int) {
-	return file_smeshery_v1_node_proto_rawDescGZIP(), []int{61}
+	return file_smeshery_v1_node_proto_rawDescGZIP(), []int{64}
 }
 
 type ListPeersResponse struct {
@@ -5538,7 +5771,7 @@ type ListPeersResponse struct {
 
 func (x *ListPeersResponse) Reset() {
 	*x = ListPeersResponse{}
-	mi := &file_smeshery_v1_node_proto_msgTypes[62]
+	mi := &file_smeshery_v1_node_proto_msgTypes[65]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5550,7 +5783,7 @@ func (x *ListPeersResponse) String() string {
 func (*ListPeersResponse) ProtoMessage() {}
 
 func (x *ListPeersResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_smeshery_v1_node_proto_msgTypes[62]
+	mi := &file_smeshery_v1_node_proto_msgTypes[65]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5563,7 +5796,7 @@ func (x *ListPeersResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ListPeersResponse.ProtoReflect.Descriptor instead.
 func (*ListPeersResponse) Descriptor() ([]byte, []int) {
-	return file_smeshery_v1_node_proto_rawDescGZIP(), []int{62}
+	return file_smeshery_v1_node_proto_rawDescGZIP(), []int{65}
 }
 
 func (x *ListPeersResponse) GetAddresses() []string {
@@ -5623,7 +5856,7 @@ type Peer struct {
 
 func (x *Peer) Reset() {
 	*x = Peer{}
-	mi := &file_smeshery_v1_node_proto_msgTypes[63]
+	mi := &file_smeshery_v1_node_proto_msgTypes[66]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5635,7 +5868,7 @@ func (x *Peer) String() string {
 func (*Peer) ProtoMessage() {}
 
 func (x *Peer) ProtoReflect() protoreflect.Message {
-	mi := &file_smeshery_v1_node_proto_msgTypes[63]
+	mi := &file_smeshery_v1_node_proto_msgTypes[66]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5648,7 +5881,7 @@ func (x *Peer) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Peer.ProtoReflect.Descriptor instead.
 func (*Peer) Descriptor() ([]byte, []int) {
-	return file_smeshery_v1_node_proto_rawDescGZIP(), []int{63}
+	return file_smeshery_v1_node_proto_rawDescGZIP(), []int{66}
 }
 
 func (x *Peer) GetId() string {
@@ -5913,14 +6146,17 @@ const file_smeshery_v1_node_proto_rawDesc = "" +
 	"\x06Reward\x12\x14\n" +
 	"\x05layer\x18\x01 \x01(\rR\x05layer\x12\x16\n" +
 	"\x06amount\x18\x02 \x01(\x04R\x06amount\x12.\n" +
-	"\x04time\x18\x03 \x01(\v2\x1a.google.protobuf.TimestampR\x04time\"\xa3\x01\n" +
+	"\x04time\x18\x03 \x01(\v2\x1a.google.protobuf.TimestampR\x04time\"\xc3\x01\n" +
 	"\x15ListIdentitiesRequest\x12\x14\n" +
 	"\x05query\x18\x01 \x01(\tR\x05query\x12\x14\n" +
 	"\x05state\x18\x02 \x01(\tR\x05state\x12\x12\n" +
 	"\x04sort\x18\x03 \x01(\tR\x04sort\x12\x16\n" +
 	"\x06offset\x18\x04 \x01(\rR\x06offset\x12\x14\n" +
 	"\x05limit\x18\x05 \x01(\rR\x05limit\x12\x1c\n" +
-	"\tplacement\x18\x06 \x01(\tR\tplacement\"\x99\x01\n" +
+	"\tplacement\x18\x06 \x01(\tR\tplacement\x12\x1e\n" +
+	"\n" +
+	"identities\x18\a \x03(\tR\n" +
+	"identities\"\x99\x01\n" +
 	"\x16ListIdentitiesResponse\x125\n" +
 	"\n" +
 	"identities\x18\x01 \x03(\v2\x15.smeshery.v1.IdentityR\n" +
@@ -5933,7 +6169,7 @@ const file_smeshery_v1_node_proto_rawDesc = "" +
 	"identities\x18\x01 \x03(\v2\x15.smeshery.v1.IdentityR\n" +
 	"identities\x12\x18\n" +
 	"\aremoved\x18\x02 \x03(\tR\aremoved\x12\x12\n" +
-	"\x04more\x18\x03 \x01(\bR\x04more\"\x8a\a\n" +
+	"\x04more\x18\x03 \x01(\bR\x04more\"\xf8\a\n" +
 	"\bIdentity\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\tR\x02id\x12\x12\n" +
 	"\x04name\x18\x02 \x01(\tR\x04name\x120\n" +
@@ -5958,7 +6194,11 @@ const file_smeshery_v1_node_proto_rawDesc = "" +
 	"\tcycle_gap\x18\x1a \x01(\v2\x15.smeshery.v1.CycleGapR\bcycleGap\x124\n" +
 	"\blast_atx\x18\x1b \x01(\v2\x19.smeshery.v1.PublishedATXR\alastAtx\x12\x1a\n" +
 	"\bschedule\x18\x1e \x01(\tR\bschedule\x12#\n" +
-	"\rnext_schedule\x18\x1f \x01(\tR\fnextSchedule\"\xb3\x01\n" +
+	"\rnext_schedule\x18\x1f \x01(\tR\fnextSchedule\x123\n" +
+	"\x04tags\x18  \x03(\v2\x1f.smeshery.v1.Identity.TagsEntryR\x04tags\x1a7\n" +
+	"\tTagsEntry\x12\x10\n" +
+	"\x03key\x18\x01 \x01(\tR\x03key\x12\x14\n" +
+	"\x05value\x18\x02 \x01(\tR\x05value:\x028\x01\"\xb3\x01\n" +
 	"\x0fIdentityOptions\x12\x14\n" +
 	"\x05units\x18\x01 \x01(\rR\x05units\x12\x1a\n" +
 	"\bcoinbase\x18\x02 \x01(\tR\bcoinbase\x12\x1c\n" +
@@ -6214,7 +6454,29 @@ const file_smeshery_v1_node_proto_rawDesc = "" +
 	"\bidentity\x18\x04 \x01(\tR\bidentity\x12\x1a\n" +
 	"\bcoinbase\x18\x05 \x01(\tR\bcoinbase\x12\x16\n" +
 	"\x06amount\x18\x06 \x01(\x04R\x06amount\x12\x18\n" +
-	"\asubsidy\x18\a \x01(\x04R\asubsidy\"\x12\n" +
+	"\asubsidy\x18\a \x01(\x04R\asubsidy\"\x9f\x01\n" +
+	"\x16ExportStatementRequest\x12\x1e\n" +
+	"\n" +
+	"identities\x18\x01 \x03(\tR\n" +
+	"identities\x12\x1d\n" +
+	"\n" +
+	"from_layer\x18\x02 \x01(\rR\tfromLayer\x12\x1e\n" +
+	"\bto_layer\x18\x03 \x01(\rH\x00R\atoLayer\x88\x01\x01\x12\x19\n" +
+	"\bgroup_by\x18\x04 \x03(\tR\agroupByB\v\n" +
+	"\t_to_layer\":\n" +
+	"\tStatement\x12-\n" +
+	"\x04rows\x18\x01 \x03(\v2\x19.smeshery.v1.StatementRowR\x04rows\"\xcc\x01\n" +
+	"\fStatementRow\x12\x16\n" +
+	"\x06groups\x18\x01 \x03(\tR\x06groups\x12\x1d\n" +
+	"\n" +
+	"from_layer\x18\x02 \x01(\rR\tfromLayer\x12\x19\n" +
+	"\bto_layer\x18\x03 \x01(\rR\atoLayer\x12\x18\n" +
+	"\arewards\x18\x04 \x01(\x04R\arewards\x12\x16\n" +
+	"\x06amount\x18\x05 \x01(\x04R\x06amount\x12\x18\n" +
+	"\asubsidy\x18\x06 \x01(\x04R\asubsidy\x12\x1e\n" +
+	"\n" +
+	"identities\x18\a \x03(\tR\n" +
+	"identities\"\x12\n" +
 	"\x10ListPeersRequest\"\x93\x02\n" +
 	"\x11ListPeersResponse\x12\x1c\n" +
 	"\taddresses\x18\x01 \x03(\tR\taddresses\x12'\n" +
@@ -6271,7 +6533,7 @@ const file_smeshery_v1_node_proto_rawDesc = "" +
 	"\x14SIGNING_STATE_ACTIVE\x10\x01\x12\x1b\n" +
 	"\x17SIGNING_STATE_LISTENING\x10\x02\x12\x18\n" +
 	"\x14SIGNING_STATE_HALTED\x10\x03\x12\x19\n" +
-	"\x15SIGNING_STATE_RETIRED\x10\x042\x8c\x06\n" +
+	"\x15SIGNING_STATE_RETIRED\x10\x042\xde\x06\n" +
 	"\vNodeService\x12?\n" +
 	"\tGetStatus\x12\x1d.smeshery.v1.GetStatusRequest\x1a\x13.smeshery.v1.Status\x12E\n" +
 	"\vWatchStatus\x12\x1f.smeshery.v1.WatchStatusRequest\x1a\x13.smeshery.v1.Status0\x01\x12Y\n" +
@@ -6281,7 +6543,8 @@ const file_smeshery_v1_node_proto_rawDesc = "" +
 	"\aGetWork\x12\x1b.smeshery.v1.GetWorkRequest\x1a\x11.smeshery.v1.Work\x12E\n" +
 	"\vGetCapacity\x12\x1f.smeshery.v1.GetCapacityRequest\x1a\x15.smeshery.v1.Capacity\x12V\n" +
 	"\rListCoinbases\x12!.smeshery.v1.ListCoinbasesRequest\x1a\".smeshery.v1.ListCoinbasesResponse\x12N\n" +
-	"\rExportRewards\x12!.smeshery.v1.ExportRewardsRequest\x1a\x18.smeshery.v1.PaidRewards0\x01\x12J\n" +
+	"\rExportRewards\x12!.smeshery.v1.ExportRewardsRequest\x1a\x18.smeshery.v1.PaidRewards0\x01\x12P\n" +
+	"\x0fExportStatement\x12#.smeshery.v1.ExportStatementRequest\x1a\x16.smeshery.v1.Statement0\x01\x12J\n" +
 	"\tListPeers\x12\x1d.smeshery.v1.ListPeersRequest\x1a\x1e.smeshery.v1.ListPeersResponseB9Z7github.com/smeshery/smeshery/api/smeshery/v1;smesheryv1b\x06proto3"
 
 var (
@@ -6297,7 +6560,7 @@ func file_smeshery_v1_node_proto_rawDescGZIP() []byte {
 }
 
 var file_smeshery_v1_node_proto_enumTypes = make([]protoimpl.EnumInfo, 2)
-var file_smeshery_v1_node_proto_msgTypes = make([]protoimpl.MessageInfo, 67)
+var file_smeshery_v1_node_proto_msgTypes = make([]protoimpl.MessageInfo, 71)
 var file_smeshery_v1_node_proto_goTypes = []any{
 	(IdentityState)(0),             // 0: smeshery.v1.IdentityState
 	(SigningState)(0),              // 1: smeshery.v1.SigningState
@@ -6362,17 +6625,21 @@ var file_smeshery_v1_node_proto_goTypes = []any{
 	(*ExportRewardsRequest)(nil),   // 60: smeshery.v1.ExportRewardsRequest
 	(*PaidRewards)(nil),            // 61: smeshery.v1.PaidRewards
 	(*PaidReward)(nil),             // 62: smeshery.v1.PaidReward
-	(*ListPeersRequest)(nil),       // 63: smeshery.v1.ListPeersRequest
-	(*ListPeersResponse)(nil),      // 64: smeshery.v1.ListPeersResponse
-	(*Peer)(nil),                   // 65: smeshery.v1.Peer
-	nil,                            // 66: smeshery.v1.Worker.TemperaturesEntry
-	nil,                            // 67: smeshery.v1.ListPeersResponse.RuleVersionsEntry
-	nil,                            // 68: smeshery.v1.Peer.RuleVersionsEntry
-	(*timestamppb.Timestamp)(nil),  // 69: google.protobuf.Timestamp
-	(*durationpb.Duration)(nil),    // 70: google.protobuf.Duration
+	(*ExportStatementRequest)(nil), // 63: smeshery.v1.ExportStatementRequest
+	(*Statement)(nil),              // 64: smeshery.v1.Statement
+	(*StatementRow)(nil),           // 65: smeshery.v1.StatementRow
+	(*ListPeersRequest)(nil),       // 66: smeshery.v1.ListPeersRequest
+	(*ListPeersResponse)(nil),      // 67: smeshery.v1.ListPeersResponse
+	(*Peer)(nil),                   // 68: smeshery.v1.Peer
+	nil,                            // 69: smeshery.v1.Identity.TagsEntry
+	nil,                            // 70: smeshery.v1.Worker.TemperaturesEntry
+	nil,                            // 71: smeshery.v1.ListPeersResponse.RuleVersionsEntry
+	nil,                            // 72: smeshery.v1.Peer.RuleVersionsEntry
+	(*timestamppb.Timestamp)(nil),  // 73: google.protobuf.Timestamp
+	(*durationpb.Duration)(nil),    // 74: google.protobuf.Duration
 }
 var file_smeshery_v1_node_proto_depIdxs = []int32{
-	69,  // 0: smeshery.v1.Status.time:type_name -> google.protobuf.Timestamp
+	73,  // 0: smeshery.v1.Status.time:type_name -> google.protobuf.Timestamp
 	5,   // 1: smeshery.v1.Status.silent_weight:type_name -> smeshery.v1.SilentWeight
 	7,   // 2: smeshery.v1.Status.destinations:type_name -> smeshery.v1.Destinations
 	14,  // 3: smeshery.v1.Status.next_deadline:type_name -> smeshery.v1.Deadline
@@ -6391,31 +6658,31 @@ var file_smeshery_v1_node_proto_depIdxs = []int32{
 	9,   // 16: smeshery.v1.Status.schedules:type_name -> smeshery.v1.Schedule
 	46,  // 17: smeshery.v1.Status.storage_workers:type_name -> smeshery.v1.StorageWorker
 	6,   // 18: smeshery.v1.Status.unknown:type_name -> smeshery.v1.Unknown
-	69,  // 19: smeshery.v1.Unknown.read:type_name -> google.protobuf.Timestamp
-	69,  // 20: smeshery.v1.Backup.time:type_name -> google.protobuf.Timestamp
-	70,  // 21: smeshery.v1.Schedule.phase_shift:type_name -> google.protobuf.Duration
-	70,  // 22: smeshery.v1.Schedule.cycle_gap:type_name -> google.protobuf.Duration
-	70,  // 23: smeshery.v1.Schedule.grace_period:type_name -> google.protobuf.Duration
+	73,  // 19: smeshery.v1.Unknown.read:type_name -> google.protobuf.Timestamp
+	73,  // 20: smeshery.v1.Backup.time:type_name -> google.protobuf.Timestamp
+	74,  // 21: smeshery.v1.Schedule.phase_shift:type_name -> google.protobuf.Duration
+	74,  // 22: smeshery.v1.Schedule.cycle_gap:type_name -> google.protobuf.Duration
+	74,  // 23: smeshery.v1.Schedule.grace_period:type_name -> google.protobuf.Duration
 	35,  // 24: smeshery.v1.Schedule.next_gap:type_name -> smeshery.v1.CycleGap
 	37,  // 25: smeshery.v1.Sync.progress:type_name -> smeshery.v1.Progress
-	69,  // 26: smeshery.v1.Clock.genesis:type_name -> google.protobuf.Timestamp
-	70,  // 27: smeshery.v1.Clock.layer_duration:type_name -> google.protobuf.Duration
+	73,  // 26: smeshery.v1.Clock.genesis:type_name -> google.protobuf.Timestamp
+	74,  // 27: smeshery.v1.Clock.layer_duration:type_name -> google.protobuf.Duration
 	0,   // 28: smeshery.v1.IdentityStep.state:type_name -> smeshery.v1.IdentityState
-	69,  // 29: smeshery.v1.IdentityStep.until:type_name -> google.protobuf.Timestamp
-	69,  // 30: smeshery.v1.Deadline.time:type_name -> google.protobuf.Timestamp
+	73,  // 29: smeshery.v1.IdentityStep.until:type_name -> google.protobuf.Timestamp
+	73,  // 30: smeshery.v1.Deadline.time:type_name -> google.protobuf.Timestamp
 	15,  // 31: smeshery.v1.Problem.consequences:type_name -> smeshery.v1.Problem
-	69,  // 32: smeshery.v1.Service.unavailable_since:type_name -> google.protobuf.Timestamp
+	73,  // 32: smeshery.v1.Service.unavailable_since:type_name -> google.protobuf.Timestamp
 	18,  // 33: smeshery.v1.Totals.states:type_name -> smeshery.v1.StateCount
 	19,  // 34: smeshery.v1.Totals.eligibilities:type_name -> smeshery.v1.Eligibilities
 	0,   // 35: smeshery.v1.StateCount.state:type_name -> smeshery.v1.IdentityState
-	69,  // 36: smeshery.v1.StateCount.until:type_name -> google.protobuf.Timestamp
+	73,  // 36: smeshery.v1.StateCount.until:type_name -> google.protobuf.Timestamp
 	20,  // 37: smeshery.v1.Eligibilities.losses:type_name -> smeshery.v1.Loss
 	22,  // 38: smeshery.v1.Income.losses:type_name -> smeshery.v1.LostIncome
-	69,  // 39: smeshery.v1.Reward.time:type_name -> google.protobuf.Timestamp
+	73,  // 39: smeshery.v1.Reward.time:type_name -> google.protobuf.Timestamp
 	30,  // 40: smeshery.v1.ListIdentitiesResponse.identities:type_name -> smeshery.v1.Identity
 	30,  // 41: smeshery.v1.IdentityChanges.identities:type_name -> smeshery.v1.Identity
 	0,   // 42: smeshery.v1.Identity.state:type_name -> smeshery.v1.IdentityState
-	69,  // 43: smeshery.v1.Identity.since:type_name -> google.protobuf.Timestamp
+	73,  // 43: smeshery.v1.Identity.since:type_name -> google.protobuf.Timestamp
 	37,  // 44: smeshery.v1.Identity.data:type_name -> smeshery.v1.Progress
 	19,  // 45: smeshery.v1.Identity.eligibilities:type_name -> smeshery.v1.Eligibilities
 	25,  // 46: smeshery.v1.Identity.last_reward:type_name -> smeshery.v1.Reward
@@ -6426,87 +6693,91 @@ var file_smeshery_v1_node_proto_depIdxs = []int32{
 	33,  // 51: smeshery.v1.Identity.storage:type_name -> smeshery.v1.Storage
 	35,  // 52: smeshery.v1.Identity.cycle_gap:type_name -> smeshery.v1.CycleGap
 	36,  // 53: smeshery.v1.Identity.last_atx:type_name -> smeshery.v1.PublishedATX
-	1,   // 54: smeshery.v1.Signing.state:type_name -> smeshery.v1.SigningState
-	34,  // 55: smeshery.v1.Storage.task:type_name -> smeshery.v1.OpenTask
-	69,  // 56: smeshery.v1.Storage.checked:type_name -> google.protobuf.Timestamp
-	69,  // 57: smeshery.v1.CycleGap.opens:type_name -> google.protobuf.Timestamp
-	69,  // 58: smeshery.v1.CycleGap.closes:type_name -> google.protobuf.Timestamp
-	69,  // 59: smeshery.v1.Progress.eta:type_name -> google.protobuf.Timestamp
-	30,  // 60: smeshery.v1.IdentityHistory.identity:type_name -> smeshery.v1.Identity
-	42,  // 61: smeshery.v1.IdentityHistory.setup:type_name -> smeshery.v1.Step
-	41,  // 62: smeshery.v1.IdentityHistory.epochs:type_name -> smeshery.v1.IdentityEpoch
-	49,  // 63: smeshery.v1.IdentityHistory.tasks:type_name -> smeshery.v1.Task
-	43,  // 64: smeshery.v1.IdentityHistory.signatures:type_name -> smeshery.v1.Signature
-	25,  // 65: smeshery.v1.IdentityHistory.rewards:type_name -> smeshery.v1.Reward
-	40,  // 66: smeshery.v1.IdentityHistory.proofs:type_name -> smeshery.v1.Proof
-	69,  // 67: smeshery.v1.Proof.ended:type_name -> google.protobuf.Timestamp
-	70,  // 68: smeshery.v1.Proof.k2pow:type_name -> google.protobuf.Duration
-	70,  // 69: smeshery.v1.Proof.reading:type_name -> google.protobuf.Duration
-	42,  // 70: smeshery.v1.IdentityEpoch.steps:type_name -> smeshery.v1.Step
-	19,  // 71: smeshery.v1.IdentityEpoch.eligibilities:type_name -> smeshery.v1.Eligibilities
-	0,   // 72: smeshery.v1.Step.name:type_name -> smeshery.v1.IdentityState
-	69,  // 73: smeshery.v1.Step.began:type_name -> google.protobuf.Timestamp
-	69,  // 74: smeshery.v1.Signature.time:type_name -> google.protobuf.Timestamp
-	49,  // 75: smeshery.v1.Work.queue:type_name -> smeshery.v1.Task
-	49,  // 76: smeshery.v1.Work.ended:type_name -> smeshery.v1.Task
-	50,  // 77: smeshery.v1.Work.workers:type_name -> smeshery.v1.Worker
-	51,  // 78: smeshery.v1.Work.disks:type_name -> smeshery.v1.Disk
-	48,  // 79: smeshery.v1.Work.k2pow:type_name -> smeshery.v1.K2PowWork
-	47,  // 80: smeshery.v1.Work.copies:type_name -> smeshery.v1.Copy
-	46,  // 81: smeshery.v1.Work.storage_workers:type_name -> smeshery.v1.StorageWorker
-	21,  // 82: smeshery.v1.StorageWorker.income:type_name -> smeshery.v1.Income
-	69,  // 83: smeshery.v1.StorageWorker.busy_from:type_name -> google.protobuf.Timestamp
-	69,  // 84: smeshery.v1.StorageWorker.busy_until:type_name -> google.protobuf.Timestamp
-	69,  // 85: smeshery.v1.Copy.verified:type_name -> google.protobuf.Timestamp
-	69,  // 86: smeshery.v1.K2PowWork.expected:type_name -> google.protobuf.Timestamp
-	37,  // 87: smeshery.v1.Task.progress:type_name -> smeshery.v1.Progress
-	69,  // 88: smeshery.v1.Task.deadline:type_name -> google.protobuf.Timestamp
-	69,  // 89: smeshery.v1.Task.ended:type_name -> google.protobuf.Timestamp
-	69,  // 90: smeshery.v1.Worker.unavailable_since:type_name -> google.protobuf.Timestamp
-	66,  // 91: smeshery.v1.Worker.temperatures:type_name -> smeshery.v1.Worker.TemperaturesEntry
-	37,  // 92: smeshery.v1.Disk.drain:type_name -> smeshery.v1.Progress
-	52,  // 93: smeshery.v1.Disk.drives:type_name -> smeshery.v1.Drive
-	37,  // 94: smeshery.v1.Disk.filling:type_name -> smeshery.v1.Progress
-	21,  // 95: smeshery.v1.Disk.income:type_name -> smeshery.v1.Income
-	69,  // 96: smeshery.v1.Disk.last_read:type_name -> google.protobuf.Timestamp
-	69,  // 97: smeshery.v1.Disk.measured:type_name -> google.protobuf.Timestamp
-	53,  // 98: smeshery.v1.Disk.gaps:type_name -> smeshery.v1.GapForecast
-	35,  // 99: smeshery.v1.GapForecast.gap:type_name -> smeshery.v1.CycleGap
-	69,  // 100: smeshery.v1.GapForecast.expected:type_name -> google.protobuf.Timestamp
-	70,  // 101: smeshery.v1.GapForecast.margin:type_name -> google.protobuf.Duration
-	56,  // 102: smeshery.v1.Capacity.disks:type_name -> smeshery.v1.DiskCapacity
-	59,  // 103: smeshery.v1.ListCoinbasesResponse.coinbases:type_name -> smeshery.v1.Coinbase
-	62,  // 104: smeshery.v1.PaidRewards.rewards:type_name -> smeshery.v1.PaidReward
-	69,  // 105: smeshery.v1.PaidReward.time:type_name -> google.protobuf.Timestamp
-	65,  // 106: smeshery.v1.ListPeersResponse.peers:type_name -> smeshery.v1.Peer
-	67,  // 107: smeshery.v1.ListPeersResponse.rule_versions:type_name -> smeshery.v1.ListPeersResponse.RuleVersionsEntry
-	70,  // 108: smeshery.v1.Peer.age:type_name -> google.protobuf.Duration
-	68,  // 109: smeshery.v1.Peer.rule_versions:type_name -> smeshery.v1.Peer.RuleVersionsEntry
-	2,   // 110: smeshery.v1.NodeService.GetStatus:input_type -> smeshery.v1.GetStatusRequest
-	3,   // 111: smeshery.v1.NodeService.WatchStatus:input_type -> smeshery.v1.WatchStatusRequest
-	26,  // 112: smeshery.v1.NodeService.ListIdentities:input_type -> smeshery.v1.ListIdentitiesRequest
-	28,  // 113: smeshery.v1.NodeService.WatchIdentities:input_type -> smeshery.v1.WatchIdentitiesRequest
-	38,  // 114: smeshery.v1.NodeService.GetIdentity:input_type -> smeshery.v1.GetIdentityRequest
-	44,  // 115: smeshery.v1.NodeService.GetWork:input_type -> smeshery.v1.GetWorkRequest
-	54,  // 116: smeshery.v1.NodeService.GetCapacity:input_type -> smeshery.v1.GetCapacityRequest
-	57,  // 117: smeshery.v1.NodeService.ListCoinbases:input_type -> smeshery.v1.ListCoinbasesRequest
-	60,  // 118: smeshery.v1.NodeService.ExportRewards:input_type -> smeshery.v1.ExportRewardsRequest
-	63,  // 119: smeshery.v1.NodeService.ListPeers:input_type -> smeshery.v1.ListPeersRequest
-	4,   // 120: smeshery.v1.NodeService.GetStatus:output_type -> smeshery.v1.Status
-	4,   // 121: smeshery.v1.NodeService.WatchStatus:output_type -> smeshery.v1.Status
-	27,  // 122: smeshery.v1.NodeService.ListIdentities:output_type -> smeshery.v1.ListIdentitiesResponse
-	29,  // 123: smeshery.v1.NodeService.WatchIdentities:output_type -> smeshery.v1.IdentityChanges
-	39,  // 124: smeshery.v1.NodeService.GetIdentity:output_type -> smeshery.v1.IdentityHistory
-	45,  // 125: smeshery.v1.NodeService.GetWork:output_type -> smeshery.v1.Work
-	55,  // 126: smeshery.v1.NodeService.GetCapacity:output_type -> smeshery.v1.Capacity
-	58,  // 127: smeshery.v1.NodeService.ListCoinbases:output_type -> smeshery.v1.ListCoinbasesResponse
-	61,  // 128: smeshery.v1.NodeService.ExportRewards:output_type -> smeshery.v1.PaidRewards
-	64,  // 129: smeshery.v1.NodeService.ListPeers:output_type -> smeshery.v1.ListPeersResponse
-	120, // [120:130] is the sub-list for method output_type
-	110, // [110:120] is the sub-list for method input_type
-	110, // [110:110] is the sub-list for extension type_name
-	110, // [110:110] is the sub-list for extension extendee
-	0,   // [0:110] is the sub-list for field type_name
+	69,  // 54: smeshery.v1.Identity.tags:type_name -> smeshery.v1.Identity.TagsEntry
+	1,   // 55: smeshery.v1.Signing.state:type_name -> smeshery.v1.SigningState
+	34,  // 56: smeshery.v1.Storage.task:type_name -> smeshery.v1.OpenTask
+	73,  // 57: smeshery.v1.Storage.checked:type_name -> google.protobuf.Timestamp
+	73,  // 58: smeshery.v1.CycleGap.opens:type_name -> google.protobuf.Timestamp
+	73,  // 59: smeshery.v1.CycleGap.closes:type_name -> google.protobuf.Timestamp
+	73,  // 60: smeshery.v1.Progress.eta:type_name -> google.protobuf.Timestamp
+	30,  // 61: smeshery.v1.IdentityHistory.identity:type_name -> smeshery.v1.Identity
+	42,  // 62: smeshery.v1.IdentityHistory.setup:type_name -> smeshery.v1.Step
+	41,  // 63: smeshery.v1.IdentityHistory.epochs:type_name -> smeshery.v1.IdentityEpoch
+	49,  // 64: smeshery.v1.IdentityHistory.tasks:type_name -> smeshery.v1.Task
+	43,  // 65: smeshery.v1.IdentityHistory.signatures:type_name -> smeshery.v1.Signature
+	25,  // 66: smeshery.v1.IdentityHistory.rewards:type_name -> smeshery.v1.Reward
+	40,  // 67: smeshery.v1.IdentityHistory.proofs:type_name -> smeshery.v1.Proof
+	73,  // 68: smeshery.v1.Proof.ended:type_name -> google.protobuf.Timestamp
+	74,  // 69: smeshery.v1.Proof.k2pow:type_name -> google.protobuf.Duration
+	74,  // 70: smeshery.v1.Proof.reading:type_name -> google.protobuf.Duration
+	42,  // 71: smeshery.v1.IdentityEpoch.steps:type_name -> smeshery.v1.Step
+	19,  // 72: smeshery.v1.IdentityEpoch.eligibilities:type_name -> smeshery.v1.Eligibilities
+	0,   // 73: smeshery.v1.Step.name:type_name -> smeshery.v1.IdentityState
+	73,  // 74: smeshery.v1.Step.began:type_name -> google.protobuf.Timestamp
+	73,  // 75: smeshery.v1.Signature.time:type_name -> google.protobuf.Timestamp
+	49,  // 76: smeshery.v1.Work.queue:type_name -> smeshery.v1.Task
+	49,  // 77: smeshery.v1.Work.ended:type_name -> smeshery.v1.Task
+	50,  // 78: smeshery.v1.Work.workers:type_name -> smeshery.v1.Worker
+	51,  // 79: smeshery.v1.Work.disks:type_name -> smeshery.v1.Disk
+	48,  // 80: smeshery.v1.Work.k2pow:type_name -> smeshery.v1.K2PowWork
+	47,  // 81: smeshery.v1.Work.copies:type_name -> smeshery.v1.Copy
+	46,  // 82: smeshery.v1.Work.storage_workers:type_name -> smeshery.v1.StorageWorker
+	21,  // 83: smeshery.v1.StorageWorker.income:type_name -> smeshery.v1.Income
+	73,  // 84: smeshery.v1.StorageWorker.busy_from:type_name -> google.protobuf.Timestamp
+	73,  // 85: smeshery.v1.StorageWorker.busy_until:type_name -> google.protobuf.Timestamp
+	73,  // 86: smeshery.v1.Copy.verified:type_name -> google.protobuf.Timestamp
+	73,  // 87: smeshery.v1.K2PowWork.expected:type_name -> google.protobuf.Timestamp
+	37,  // 88: smeshery.v1.Task.progress:type_name -> smeshery.v1.Progress
+	73,  // 89: smeshery.v1.Task.deadline:type_name -> google.protobuf.Timestamp
+	73,  // 90: smeshery.v1.Task.ended:type_name -> google.protobuf.Timestamp
+	73,  // 91: smeshery.v1.Worker.unavailable_since:type_name -> google.protobuf.Timestamp
+	70,  // 92: smeshery.v1.Worker.temperatures:type_name -> smeshery.v1.Worker.TemperaturesEntry
+	37,  // 93: smeshery.v1.Disk.drain:type_name -> smeshery.v1.Progress
+	52,  // 94: smeshery.v1.Disk.drives:type_name -> smeshery.v1.Drive
+	37,  // 95: smeshery.v1.Disk.filling:type_name -> smeshery.v1.Progress
+	21,  // 96: smeshery.v1.Disk.income:type_name -> smeshery.v1.Income
+	73,  // 97: smeshery.v1.Disk.last_read:type_name -> google.protobuf.Timestamp
+	73,  // 98: smeshery.v1.Disk.measured:type_name -> google.protobuf.Timestamp
+	53,  // 99: smeshery.v1.Disk.gaps:type_name -> smeshery.v1.GapForecast
+	35,  // 100: smeshery.v1.GapForecast.gap:type_name -> smeshery.v1.CycleGap
+	73,  // 101: smeshery.v1.GapForecast.expected:type_name -> google.protobuf.Timestamp
+	74,  // 102: smeshery.v1.GapForecast.margin:type_name -> google.protobuf.Duration
+	56,  // 103: smeshery.v1.Capacity.disks:type_name -> smeshery.v1.DiskCapacity
+	59,  // 104: smeshery.v1.ListCoinbasesResponse.coinbases:type_name -> smeshery.v1.Coinbase
+	62,  // 105: smeshery.v1.PaidRewards.rewards:type_name -> smeshery.v1.PaidReward
+	73,  // 106: smeshery.v1.PaidReward.time:type_name -> google.protobuf.Timestamp
+	65,  // 107: smeshery.v1.Statement.rows:type_name -> smeshery.v1.StatementRow
+	68,  // 108: smeshery.v1.ListPeersResponse.peers:type_name -> smeshery.v1.Peer
+	71,  // 109: smeshery.v1.ListPeersResponse.rule_versions:type_name -> smeshery.v1.ListPeersResponse.RuleVersionsEntry
+	74,  // 110: smeshery.v1.Peer.age:type_name -> google.protobuf.Duration
+	72,  // 111: smeshery.v1.Peer.rule_versions:type_name -> smeshery.v1.Peer.RuleVersionsEntry
+	2,   // 112: smeshery.v1.NodeService.GetStatus:input_type -> smeshery.v1.GetStatusRequest
+	3,   // 113: smeshery.v1.NodeService.WatchStatus:input_type -> smeshery.v1.WatchStatusRequest
+	26,  // 114: smeshery.v1.NodeService.ListIdentities:input_type -> smeshery.v1.ListIdentitiesRequest
+	28,  // 115: smeshery.v1.NodeService.WatchIdentities:input_type -> smeshery.v1.WatchIdentitiesRequest
+	38,  // 116: smeshery.v1.NodeService.GetIdentity:input_type -> smeshery.v1.GetIdentityRequest
+	44,  // 117: smeshery.v1.NodeService.GetWork:input_type -> smeshery.v1.GetWorkRequest
+	54,  // 118: smeshery.v1.NodeService.GetCapacity:input_type -> smeshery.v1.GetCapacityRequest
+	57,  // 119: smeshery.v1.NodeService.ListCoinbases:input_type -> smeshery.v1.ListCoinbasesRequest
+	60,  // 120: smeshery.v1.NodeService.ExportRewards:input_type -> smeshery.v1.ExportRewardsRequest
+	63,  // 121: smeshery.v1.NodeService.ExportStatement:input_type -> smeshery.v1.ExportStatementRequest
+	66,  // 122: smeshery.v1.NodeService.ListPeers:input_type -> smeshery.v1.ListPeersRequest
+	4,   // 123: smeshery.v1.NodeService.GetStatus:output_type -> smeshery.v1.Status
+	4,   // 124: smeshery.v1.NodeService.WatchStatus:output_type -> smeshery.v1.Status
+	27,  // 125: smeshery.v1.NodeService.ListIdentities:output_type -> smeshery.v1.ListIdentitiesResponse
+	29,  // 126: smeshery.v1.NodeService.WatchIdentities:output_type -> smeshery.v1.IdentityChanges
+	39,  // 127: smeshery.v1.NodeService.GetIdentity:output_type -> smeshery.v1.IdentityHistory
+	45,  // 128: smeshery.v1.NodeService.GetWork:output_type -> smeshery.v1.Work
+	55,  // 129: smeshery.v1.NodeService.GetCapacity:output_type -> smeshery.v1.Capacity
+	58,  // 130: smeshery.v1.NodeService.ListCoinbases:output_type -> smeshery.v1.ListCoinbasesResponse
+	61,  // 131: smeshery.v1.NodeService.ExportRewards:output_type -> smeshery.v1.PaidRewards
+	64,  // 132: smeshery.v1.NodeService.ExportStatement:output_type -> smeshery.v1.Statement
+	67,  // 133: smeshery.v1.NodeService.ListPeers:output_type -> smeshery.v1.ListPeersResponse
+	123, // [123:134] is the sub-list for method output_type
+	112, // [112:123] is the sub-list for method input_type
+	112, // [112:112] is the sub-list for extension type_name
+	112, // [112:112] is the sub-list for extension extendee
+	0,   // [0:112] is the sub-list for field type_name
 }
 
 func init() { file_smeshery_v1_node_proto_init() }
@@ -6517,13 +6788,14 @@ func file_smeshery_v1_node_proto_init() {
 	file_smeshery_v1_node_proto_msgTypes[11].OneofWrappers = []any{}
 	file_smeshery_v1_node_proto_msgTypes[16].OneofWrappers = []any{}
 	file_smeshery_v1_node_proto_msgTypes[58].OneofWrappers = []any{}
+	file_smeshery_v1_node_proto_msgTypes[61].OneofWrappers = []any{}
 	type x struct{}
 	out := protoimpl.TypeBuilder{
 		File: protoimpl.DescBuilder{
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_smeshery_v1_node_proto_rawDesc), len(file_smeshery_v1_node_proto_rawDesc)),
 			NumEnums:      2,
-			NumMessages:   67,
+			NumMessages:   71,
 			NumExtensions: 0,
 			NumServices:   1,
 		},

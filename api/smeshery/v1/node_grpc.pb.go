@@ -6,6 +6,9 @@
 
 // Smeshery's API for operators. Ids are hexadecimal, addresses bech32, amounts in smidge. A time that
 // is unknown is not set. Where a request names an identity by its id, the first eight digits or more are enough.
+//
+// A selector is the name of a key file, an id, a pattern of names such as rack7-*, or conditions on tags such as
+// customer=acme,rack=7. A list of selectors selects the identities that match any of them.
 
 package smesheryv1
 
@@ -31,6 +34,7 @@ const (
 	NodeService_GetCapacity_FullMethodName     = "/smeshery.v1.NodeService/GetCapacity"
 	NodeService_ListCoinbases_FullMethodName   = "/smeshery.v1.NodeService/ListCoinbases"
 	NodeService_ExportRewards_FullMethodName   = "/smeshery.v1.NodeService/ExportRewards"
+	NodeService_ExportStatement_FullMethodName = "/smeshery.v1.NodeService/ExportStatement"
 	NodeService_ListPeers_FullMethodName       = "/smeshery.v1.NodeService/ListPeers"
 )
 
@@ -63,6 +67,8 @@ type NodeServiceClient interface {
 	// ExportRewards sends rewards in the order of their layers, and then ends. After an error, rewards are missing.
 	// FAILED_PRECONDITION: not all requested layers are final, or some lie before the node's checkpoint.
 	ExportRewards(ctx context.Context, in *ExportRewardsRequest, opts ...grpc.CallOption) (grpc.ServerStreamingClient[PaidRewards], error)
+	// ExportStatement sends the sums of final rewards in groups, and then ends. Its errors are those of ExportRewards.
+	ExportStatement(ctx context.Context, in *ExportStatementRequest, opts ...grpc.CallOption) (grpc.ServerStreamingClient[Statement], error)
 	// ListPeers returns the node's own addresses, and the peers that it is connected to.
 	ListPeers(ctx context.Context, in *ListPeersRequest, opts ...grpc.CallOption) (*ListPeersResponse, error)
 }
@@ -192,6 +198,25 @@ func (c *nodeServiceClient) ExportRewards(ctx context.Context, in *ExportRewards
 // This type alias is provided for backwards compatibility with existing code that references the prior non-generic stream type by name.
 type NodeService_ExportRewardsClient = grpc.ServerStreamingClient[PaidRewards]
 
+func (c *nodeServiceClient) ExportStatement(ctx context.Context, in *ExportStatementRequest, opts ...grpc.CallOption) (grpc.ServerStreamingClient[Statement], error) {
+	cOpts := append([]grpc.CallOption{grpc.StaticMethod()}, opts...)
+	stream, err := c.cc.NewStream(ctx, &NodeService_ServiceDesc.Streams[3], NodeService_ExportStatement_FullMethodName, cOpts...)
+	if err != nil {
+		return nil, err
+	}
+	x := &grpc.GenericClientStream[ExportStatementRequest, Statement]{ClientStream: stream}
+	if err := x.ClientStream.SendMsg(in); err != nil {
+		return nil, err
+	}
+	if err := x.ClientStream.CloseSend(); err != nil {
+		return nil, err
+	}
+	return x, nil
+}
+
+// This type alias is provided for backwards compatibility with existing code that references the prior non-generic stream type by name.
+type NodeService_ExportStatementClient = grpc.ServerStreamingClient[Statement]
+
 func (c *nodeServiceClient) ListPeers(ctx context.Context, in *ListPeersRequest, opts ...grpc.CallOption) (*ListPeersResponse, error) {
 	cOpts := append([]grpc.CallOption{grpc.StaticMethod()}, opts...)
 	out := new(ListPeersResponse)
@@ -231,6 +256,8 @@ type NodeServiceServer interface {
 	// ExportRewards sends rewards in the order of their layers, and then ends. After an error, rewards are missing.
 	// FAILED_PRECONDITION: not all requested layers are final, or some lie before the node's checkpoint.
 	ExportRewards(*ExportRewardsRequest, grpc.ServerStreamingServer[PaidRewards]) error
+	// ExportStatement sends the sums of final rewards in groups, and then ends. Its errors are those of ExportRewards.
+	ExportStatement(*ExportStatementRequest, grpc.ServerStreamingServer[Statement]) error
 	// ListPeers returns the node's own addresses, and the peers that it is connected to.
 	ListPeers(context.Context, *ListPeersRequest) (*ListPeersResponse, error)
 	mustEmbedUnimplementedNodeServiceServer()
@@ -269,6 +296,9 @@ func (UnimplementedNodeServiceServer) ListCoinbases(context.Context, *ListCoinba
 }
 func (UnimplementedNodeServiceServer) ExportRewards(*ExportRewardsRequest, grpc.ServerStreamingServer[PaidRewards]) error {
 	return status.Error(codes.Unimplemented, "method ExportRewards not implemented")
+}
+func (UnimplementedNodeServiceServer) ExportStatement(*ExportStatementRequest, grpc.ServerStreamingServer[Statement]) error {
+	return status.Error(codes.Unimplemented, "method ExportStatement not implemented")
 }
 func (UnimplementedNodeServiceServer) ListPeers(context.Context, *ListPeersRequest) (*ListPeersResponse, error) {
 	return nil, status.Error(codes.Unimplemented, "method ListPeers not implemented")
@@ -435,6 +465,17 @@ func _NodeService_ExportRewards_Handler(srv interface{}, stream grpc.ServerStrea
 // This type alias is provided for backwards compatibility with existing code that references the prior non-generic stream type by name.
 type NodeService_ExportRewardsServer = grpc.ServerStreamingServer[PaidRewards]
 
+func _NodeService_ExportStatement_Handler(srv interface{}, stream grpc.ServerStream) error {
+	m := new(ExportStatementRequest)
+	if err := stream.RecvMsg(m); err != nil {
+		return err
+	}
+	return srv.(NodeServiceServer).ExportStatement(m, &grpc.GenericServerStream[ExportStatementRequest, Statement]{ServerStream: stream})
+}
+
+// This type alias is provided for backwards compatibility with existing code that references the prior non-generic stream type by name.
+type NodeService_ExportStatementServer = grpc.ServerStreamingServer[Statement]
+
 func _NodeService_ListPeers_Handler(srv interface{}, ctx context.Context, dec func(interface{}) error, interceptor grpc.UnaryServerInterceptor) (interface{}, error) {
 	in := new(ListPeersRequest)
 	if err := dec(in); err != nil {
@@ -503,6 +544,11 @@ var NodeService_ServiceDesc = grpc.ServiceDesc{
 		{
 			StreamName:    "ExportRewards",
 			Handler:       _NodeService_ExportRewards_Handler,
+			ServerStreams: true,
+		},
+		{
+			StreamName:    "ExportStatement",
+			Handler:       _NodeService_ExportStatement_Handler,
 			ServerStreams: true,
 		},
 	},

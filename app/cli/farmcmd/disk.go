@@ -83,7 +83,7 @@ func diskPrune(ui *terminal.UI) *cobra.Command {
 	c := &cobra.Command{
 		Use: "prune DISK [IDENTITY …] [flags]", Short: "delete unused copies of PoST data",
 		Long: `Lists the unused copies on a disk, or on all of a storage worker's disks, and asks for
-confirmation. IDENTITY filters them by name, id or quoted pattern. The node then hides each unused copy's files
+confirmation. IDENTITY filters them by name, id, pattern or tag. The node then hides each unused copy's files
 and verifies the active copy without them. It deletes the files only if that succeeds, and restores them
 otherwise. "smeshery disk copies" shows what is left, and why.`,
 	}

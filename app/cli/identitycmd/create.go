@@ -25,6 +25,7 @@ import (
 	"github.com/smeshery/smeshery/app/node/datadir"
 	"github.com/smeshery/smeshery/internal/domain/keyfile"
 	read "github.com/smeshery/smeshery/internal/domain/read/activation"
+	"github.com/smeshery/smeshery/internal/domain/tags"
 	"github.com/smeshery/smeshery/internal/platform/actor"
 	"github.com/smeshery/smeshery/internal/platform/store"
 	"github.com/smeshery/smeshery/pkg/signing"
@@ -56,13 +57,18 @@ files are written to the data directory for its next start.`).withJSON()
 	f.set.StringVar(&request.Placement, "placement", "",
 		"running node: `name` of the storage worker or disk for the PoST data, or WORKER:DISK; default is any disk")
 	f.set.StringVar(&request.Schedule, "schedule", "", "running node: PoET schedule `name`, or auto")
+	f.set.Func("tags", "running node: `tags` such as customer=acme,rack=7", func(text string) error {
+		given, err := tags.Parse(text)
+		request.Tags = tags.Set(request.Tags).With(given)
+		return err
+	})
 	f.set.BoolVar(&request.DryRun, "dry-run", false, "running node: only show what would be created")
 	total := f.set.Bool("total", false,
 		"stopped node: count existing key files toward --count, and create only the missing ones")
 	database := f.set.String("database", "",
 		"with --total: `URL` of the node's Postgres, to avoid creating a new key in place of a lost one")
 	create := func(ctx context.Context, text *terminal.UI) ([]namedID, error) {
-		hasOptions := request.Units != 0 || request.DryRun ||
+		hasOptions := request.Units != 0 || request.DryRun || len(request.Tags) > 0 ||
 			cmp.Or(request.Prefix, request.Coinbase, request.Placement, request.Schedule) != ""
 		needsNode := client.API != "" || hasOptions
 		if *total {

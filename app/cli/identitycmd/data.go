@@ -34,9 +34,8 @@ unavailable, because all its labels would be computed again.`
 func identityCheckData(ui *terminal.UI) *cobra.Command {
 	c := &cobra.Command{
 		Use: "check-data [IDENTITY] [flags]", Short: "request a PoST data check",
-		Long: `Recomputes a sample of the labels and compares them with the disk. IDENTITY is a name, an id, or
-a quoted pattern such as 'rack7-*'. "smeshery worker tasks" shows the progress, and "smeshery status" reports
-any damage.`,
+		Long: `Recomputes a sample of the labels and compares them with the disk. "smeshery worker tasks" shows the
+progress, and "smeshery status" reports any damage.` + nodeapi.SelectorsText,
 	}
 	r := new(pb.CheckDataRequest)
 	c.Flags().Float64Var(&r.Percent, "percent", 0.001, "`percentage` of the labels to recompute")
@@ -59,10 +58,10 @@ any damage.`,
 func identityMove(ui *terminal.UI) *cobra.Command {
 	c := &cobra.Command{
 		Use: "move IDENTITY … PLACE [flags]", Short: "move identities' PoST data to another disk or machine",
-		Long: `IDENTITY is a name, an id, or a quoted pattern such as 'rack7-*'. PLACE is a storage worker, a
-disk name, or WORKER:DISK. Omit PLACE with --cancel. Labels are copied, between machines if necessary. Each
-identity proves from its old copy until the new one is verified, so it does not miss an epoch.
-"smeshery identity list" shows the progress. Nothing is deleted without --delete.`,
+		Long: `PLACE is a storage worker, a disk name, or WORKER:DISK. Omit PLACE with --cancel. Labels are copied,
+between machines if necessary. Each identity proves from its old copy until the new one is verified, so it does
+not miss an epoch. "smeshery identity list" shows the progress. Nothing is deleted without --delete.` +
+			nodeapi.SelectorsText,
 	}
 	r := new(pb.MoveIdentitiesRequest)
 	nodeapi.RateFlag(c.Flags(), &r.Rate)

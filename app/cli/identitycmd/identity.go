@@ -29,7 +29,7 @@ func New(ui *terminal.UI) *cobra.Command {
 		identityList(ui), identityInfo(ui), nodeapi.OfferToKubectl(identityCreate(ui)),
 		identityInitialize(ui), identityCheckData(ui), identitySaveKeys(ui),
 		identitySchedule(ui), identityExport(ui), identityImport(ui), identityPack(ui), identityUnits(ui),
-		identityMove(ui), identityResume(ui), identityBackup(ui))
+		identityMove(ui), identityTag(ui), identityResume(ui), identityBackup(ui))
 }
 
 // identityFlags are the flags that identity commands share.

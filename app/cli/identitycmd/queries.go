@@ -20,19 +20,27 @@ import (
 	"github.com/smeshery/smeshery/app/cli/render"
 	"github.com/smeshery/smeshery/app/cli/terminal"
 	"github.com/smeshery/smeshery/internal/domain/keyfile"
+	"github.com/smeshery/smeshery/internal/domain/tags"
 )
 
 func identityList(ui *terminal.UI) *cobra.Command {
 	filter := new(pb.ListIdentitiesRequest)
-	c := nodeapi.CommandOrStopped(ui, "list [IDENTITY]", "list identities, or a stopped node's key files",
+	c := nodeapi.CommandOrStopped(ui, "list [IDENTITY …]", "list identities, or a stopped node's key files",
 		func(ctx context.Context, conn *grpc.ClientConn, args []string) (*pb.ListIdentitiesResponse, error) {
-			filter.Query = args[0]
+			if len(args) == 1 {
+				filter.Query = args[0]
+			} else {
+				filter.Identities = args
+			}
 			return allIdentities(ctx, pb.NewNodeServiceClient(conn), filter)
 		}, render.Identities, func(n *nodeapi.Client, args []string) error {
 			if filter.State != "" || filter.Placement != "" {
 				return fmt.Errorf("%w in %s, so identities have no --state or --placement", nodeapi.ErrNoNode, *n.Dir)
 			}
-			return listKeyFiles(n, args[0])
+			if slices.ContainsFunc(args, tags.IsSelector) {
+				return fmt.Errorf("%w in %s, and key files have no tags", nodeapi.ErrNoNode, *n.Dir)
+			}
+			return listKeyFiles(n, args)
 		})
 	c.Flags().StringVar(&filter.State, "state", "",
 		"show only identities in this `state`, or those that need \"attention\"")
@@ -40,8 +48,8 @@ func identityList(ui *terminal.UI) *cobra.Command {
 		"show only identities with data on the storage worker or disk with this `name`, or on WORKER:DISK")
 	c.Flags().StringVar(&filter.Sort, "sort", "name",
 		"sort `order`: name, state, units, data, weight, eligibilities, reward, lost or deadline; prefix - to reverse")
-	c.Long = `Lists the identities of a running node, or the key files of a stopped node. IDENTITY filters the
-list by part of a name or by id prefix. All commands accept ids as they are printed here.`
+	c.Long = `Lists the identities of a running node, or the key files of a stopped node. A single IDENTITY can also
+be part of a name. All commands accept ids as they are printed here.` + nodeapi.SelectorsText
 	return liveview.Watchable(ui, c)
 }
 
@@ -86,7 +94,17 @@ func joinPages(
 	}
 }
 
-func listKeyFiles(n *nodeapi.Client, query string) error {
+// isListed reports whether the arguments of identity list select a key file.
+func isListed(k keyfile.Identity, args []string) bool {
+	if len(args) == 1 && (strings.HasPrefix(k.Key.NodeID().String(), args[0]) || strings.Contains(k.Name, args[0])) {
+		return true
+	}
+	return len(args) == 0 || slices.ContainsFunc(args, func(text string) bool {
+		return hasID(k, text) || keyfile.Patterns{text, text + ".key"}.Match(k.Name)
+	})
+}
+
+func listKeyFiles(n *nodeapi.Client, args []string) error {
 	if _, err := os.Stat(*n.Dir); errors.Is(err, fs.ErrNotExist) { // an empty list would look like lost keys
 		return fmt.Errorf("the data directory %s does not exist; specify the node with --data-dir or --api", *n.Dir)
 	}
@@ -96,10 +114,8 @@ func listKeyFiles(n *nodeapi.Client, query string) error {
 	}
 	out := new(pb.ListIdentitiesResponse)
 	for _, k := range found {
-		id := k.Key.NodeID().String()
-		matchesID := strings.HasPrefix(id, query) || hasID(k, query)
-		if matchesID || strings.Contains(k.Name, query) {
-			out.Identities = append(out.Identities, &pb.Identity{Name: k.Name, Id: id})
+		if isListed(k, args) {
+			out.Identities = append(out.Identities, &pb.Identity{Name: k.Name, Id: k.Key.NodeID().String()})
 			out.Total++
 		}
 	}

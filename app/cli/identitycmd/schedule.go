@@ -20,10 +20,9 @@ func identitySchedule(ui *terminal.UI) *cobra.Command {
 		Use: "schedule SCHEDULE IDENTITY … [flags]", Short: "change identities' PoET schedule",
 		Long: `Tells a running node to register identities with another schedule's PoETs. SCHEDULE is a name
 from "smeshery node schedules", auto to spread each disk across the schedules, or - for the node's default.
-IDENTITY is a name, an id, or a quoted pattern such as 'rack7-*'.
 
 Each identity finishes its pending ATX first. If the change may cost an epoch, as a change to an earlier phase
-does, the command asks for confirmation.`,
+does, the command asks for confirmation.` + nodeapi.SelectorsText,
 	}
 	client := nodeapi.ClientFor(ui, c)
 	c.Flags().BoolVar(&client.AsJSON, "json", false, "print the response as JSON")

@@ -20,14 +20,13 @@ import (
 func identityUnits(ui *terminal.UI) *cobra.Command {
 	c := &cobra.Command{
 		Use: "units UNITS IDENTITY … [flags]", Short: "grow or shrink identities' PoST data",
-		Long: `Tells a running node to resize identities. IDENTITY is a name, an id, or a quoted pattern such as
-'rack7-*'.
+		Long: `Tells a running node to resize identities.
 
 Data grows in place, so its disk needs enough free space. Meanwhile the identity keeps proving with its old
 size, and does not miss an epoch. The network counts the new size from the second ATX that has it.
 
 Shrinking deletes the labels beyond the new size, including those that an unfinished expansion has written. The
-command asks for confirmation first.`,
+command asks for confirmation first.` + nodeapi.SelectorsText,
 	}
 	client := nodeapi.ClientFor(ui, c)
 	c.Flags().BoolVar(&client.AsJSON, "json", false, "print the response as JSON")

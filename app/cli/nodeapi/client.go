@@ -82,7 +82,8 @@ func ClientOf(set *pflag.FlagSet) (*Client, bool) {
 type Method[T any] func(context.Context, *grpc.ClientConn, []string) (T, error)
 
 // Command returns a command that calls a method and shows its reply. Its arguments are the words of
-// use after the first; those in brackets are optional, and empty if they are missing.
+// use after the first; those in brackets are optional, and empty if they are missing. If an ellipsis follows the last
+// one, it can be repeated, and is left out if it is missing.
 func Command[T proto.Message](
 	ui *terminal.UI, use, summary string, call Method[T], show func(*terminal.Table, T),
 ) *cobra.Command {
@@ -98,10 +99,13 @@ func CommandOrStopped[T proto.Message](
 	n := ClientFor(ui, c)
 	c.Flags().BoolVar(&n.AsJSON, "json", false, "print the response as JSON")
 	// Each word of the usage after the command's name is an argument, and brackets mark the optional ones.
-	most := strings.Count(use, " ")
-	optional := strings.Count(use, "[")
-	return command.WithArgs(c, most-optional, most, func(ctx context.Context, args []string) error {
-		all := make([]string, most) // optional arguments that are missing stay empty
+	words := strings.Count(use, " ") - strings.Count(use, " …")
+	fixed, most := words, words
+	if strings.Contains(use, "…") {
+		fixed, most = words-1, command.Many
+	}
+	return command.WithArgs(c, words-strings.Count(use, "["), most, func(ctx context.Context, args []string) error {
+		all := make([]string, max(fixed, len(args))) // optional arguments that are missing stay empty
 		copy(all, args)
 		var reply T
 		err := n.Call(ctx, func(ctx context.Context, conn *grpc.ClientConn) (err error) {

@@ -1,11 +1,13 @@
 package render
 
 import (
+	"cmp"
 	"fmt"
 	"strings"
 
 	pb "github.com/smeshery/smeshery/api/smeshery/v1"
 	"github.com/smeshery/smeshery/app/cli/terminal"
+	"github.com/smeshery/smeshery/internal/domain/tags"
 	"github.com/smeshery/smeshery/pkg/rewards"
 )
 
@@ -13,14 +15,14 @@ import (
 func Identities(t *terminal.Table, r *pb.ListIdentitiesResponse) {
 	list := t.List("name", "id", "state", wide("signing"), "units", "data", wide("weight"), wide("eligibilities"),
 		wide("rewarded"), wide("lost"), "last reward", wide("lost income"), wide("schedule"), wide("next deadline"),
-		wide("note"))
+		wide("tags"), wide("note"))
 	var withNote int
 	for _, i := range r.Identities {
 		note := strings.Trim(i.Note+"; "+i.Storage.GetChange(), "; ")
 		list.Row(i.Name, ShortID(i.Id), i.State.Text(), i.SigningText(), i.Units, Percent(i.Data), i.Weight,
 			i.Eligibilities.GetTotal(), i.Eligibilities.GetRewarded(), i.Eligibilities.GetLost(),
 			amount(t, i.LastReward.GetAmount()), amount(t, pb.TotalLost(i.Income)), i.ScheduleText(),
-			Time(i.NextDeadline.GetTime()), note)
+			Time(i.NextDeadline.GetTime()), cmp.Or(tags.Set(i.Tags).String(), "-"), note)
 		if signing := i.SigningText(); signing != "active" && signing != "" {
 			list.Remark("signing: " + signing)
 		}
@@ -48,6 +50,9 @@ func History(t *terminal.Table, h *pb.IdentityHistory, current uint32) {
 	fmt.Fprintf(t, "schedule\t%s\nsigning\t%s\n", h.Identity.ScheduleText(), h.Identity.SigningText())
 	if why := h.Identity.GetSigning().GetMessage(); why != "" {
 		fmt.Fprintf(t, "\t%s\n", why)
+	}
+	if set := tags.Set(h.Identity.GetTags()); len(set) > 0 {
+		terminal.Row(t, "tags", set)
 	}
 	showIncome(t, h.Identity.GetIncome(), current)
 	steps := func(title string, all []*pb.Step) {

@@ -3,14 +3,12 @@ package rewardcmd
 import (
 	"context"
 	"encoding/csv"
-	"errors"
 	"fmt"
-	"io"
 
 	"github.com/spf13/cobra"
 	"google.golang.org/grpc"
-	"google.golang.org/grpc/status"
 	"google.golang.org/protobuf/encoding/protojson"
+	"google.golang.org/protobuf/proto"
 
 	pb "github.com/smeshery/smeshery/api/smeshery/v1"
 	"github.com/smeshery/smeshery/app/cli/command"
@@ -19,93 +17,82 @@ import (
 )
 
 const exportText = `Prints one CSV row per reward, oldest first: UTC time, layer, epoch, identity, coinbase,
-amount in SMH, and the amount excluding fees. With -o json, each reward is a line of JSON with amounts in
-smidge.
-
-The export covers all of the node's current and former identities. IDENTITY filters them by name, id or quoted
-pattern.
-
-Only final layers are exported, which is normally all but the last two. The command fails if a layer up to --to
-is not final yet, or if --from is before the checkpoint that the node started from. Without --to, it fails if
-the node is not synced or finality is delayed.
-
-A POINT is a UTC day such as 2027-01-31, a time such as 2027-01-31T12:00:00+01:00, epoch:12 or layer:4000. The
-range is inclusive, so --to with a day includes that whole day.`
+amount in SMH, and the amount excluding fees. With --by, it prints a row for each group, with the names of its
+identities. With -o json, each row is a line of JSON with amounts in smidge.` + queryText
 
 // export has the flags of reward export.
 type export struct {
+	*query
 	client   *nodeapi.Client
 	coinbase string
-	from, to point
+	// header is printed with the first page, so that a refusal prints nothing. It is nil after that.
+	header []string
 }
 
 func rewardExport(ui *terminal.UI) *cobra.Command {
-	c := &cobra.Command{Use: "export [IDENTITY …] [flags]", Short: "print each reward as CSV", Long: exportText}
+	c := &cobra.Command{
+		Use: "export [IDENTITY …] [flags]", Short: "print each reward, or a statement, as CSV", Long: exportText,
+	}
 	set := c.Flags()
-	e := &export{client: nodeapi.ClientFor(ui, c)}
-	set.BoolVar(&e.client.AsJSON, "json", false, "print each reward as a line of JSON")
+	e := &export{client: nodeapi.ClientFor(ui, c), query: newQuery(set)}
+	set.BoolVar(&e.client.AsJSON, "json", false, "print each row as a line of JSON")
 	set.StringVar(&e.coinbase, "coinbase", "",
 		"export all rewards for this `address`, including those earned by other nodes")
-	set.Func("from", "start `POINT`; default is the beginning of the node's history", e.from.parse)
-	set.Func("to", "end `POINT`; default is the last final layer", e.to.parse)
 	return command.WithArgs(c, 0, command.Many, func(ctx context.Context, identities []string) error {
-		if e.coinbase != "" && len(identities) > 0 {
+		run := e.printRewards
+		switch {
+		case e.coinbase != "" && len(identities) > 0:
 			return command.Usagef("expected either identities or --coinbase")
+		case e.coinbase != "" && len(e.groupBy) > 0:
+			return command.Usagef("--by cannot be combined with --coinbase; add coinbase to the groups instead")
+		case len(e.groupBy) > 0:
+			run = e.printStatement
 		}
 		return e.client.Stream(ctx, func(ctx context.Context, conn *grpc.ClientConn) error {
-			return e.run(ctx, pb.NewNodeServiceClient(conn), identities)
+			return run(ctx, pb.NewNodeServiceClient(conn), identities)
 		})
 	})
 }
 
-func (e *export) run(ctx context.Context, node pb.NodeServiceClient, identities []string) error {
-	now, err := node.GetStatus(ctx, new(pb.GetStatusRequest))
-	if err != nil {
-		return err
-	}
+func (e *export) printRewards(ctx context.Context, node pb.NodeServiceClient, identities []string) (err error) {
 	request := &pb.ExportRewardsRequest{Identities: identities, Coinbase: e.coinbase}
-	if request.FromLayer, request.ToLayer, err = layersBetween(e.from, e.to, now.Clock); err != nil {
+	if request.FromLayer, request.ToLayer, err = e.layers(ctx, node); err != nil {
 		return err
 	}
 	stream, err := node.ExportRewards(ctx, request)
 	if err != nil {
 		return err
 	}
-	return e.print(stream)
+	e.header = pb.RewardColumns()
+	return receive(stream, func(page *pb.PaidRewards) error { return printPage(e, page.GetRewards()) })
 }
 
-// print writes each page when it arrives. The header waits for the first page, so that a refusal prints nothing.
-func (e *export) print(stream grpc.ServerStreamingClient[pb.PaidRewards]) error {
-	for isFirst := true; ; isFirst = false {
-		page, err := stream.Recv()
-		ended := errors.Is(err, io.EOF)
-		switch failed := err != nil && !ended; {
-		case failed && isFirst:
-			return err
-		case failed:
-			return fmt.Errorf("the export is incomplete: %s", status.Convert(err).Message())
-		}
-		if err := e.printPage(page.GetRewards(), isFirst); err != nil || ended {
-			return err
-		}
-	}
+func (e *export) printStatement(ctx context.Context, node pb.NodeServiceClient, identities []string) error {
+	e.header = pb.StatementColumns(e.groupBy)
+	return e.statement(ctx, node, identities, func(part *pb.Statement) error { return printPage(e, part.GetRows()) })
 }
 
-func (e *export) printPage(rewards []*pb.PaidReward, isFirst bool) error {
+// row is a line of an export.
+type row interface {
+	proto.Message
+	Cells() []string
+}
+
+func printPage[Row row](e *export, page []Row) error {
 	if e.client.AsJSON {
 		var lines []byte
-		for _, reward := range rewards {
-			lines = fmt.Appendln(lines, protojson.MarshalOptions{EmitDefaultValues: true}.Format(reward))
+		for _, r := range page {
+			lines = fmt.Appendln(lines, protojson.MarshalOptions{EmitDefaultValues: true}.Format(r))
 		}
 		_, err := e.client.Stdout.Write(lines)
 		return err
 	}
 	var rows [][]string
-	if isFirst {
-		rows = append(rows, pb.RewardColumns())
+	if e.header != nil {
+		rows, e.header = [][]string{e.header}, nil
 	}
-	for _, reward := range rewards {
-		rows = append(rows, reward.Cells())
+	for _, r := range page {
+		rows = append(rows, r.Cells())
 	}
 	return csv.NewWriter(e.client.Stdout).WriteAll(rows)
 }

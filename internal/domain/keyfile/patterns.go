@@ -4,11 +4,15 @@ import (
 	"fmt"
 	"path"
 	"slices"
+	"strings"
 )
 
 // Patterns choose identities by the names of their key files, in the syntax of
 // path.Match.
 type Patterns []string
+
+// IsPattern reports whether a text has a wildcard.
+func IsPattern(text string) bool { return strings.ContainsAny(text, "*?[") }
 
 // Check returns an error for the first malformed pattern.
 func (p Patterns) Check() error {

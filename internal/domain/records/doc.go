@@ -10,7 +10,8 @@
 //	  "signed": [{"kind": "ballot", "major": 12, "minor": 0, "hash": "<blake3 in hex>"}, …],
 //	  "closed": [{"kind": "hare", "through": 9}, …],
 //	  "last_atx": {"id": "<hex>", "publish_epoch": 8},
-//	  "progress": {"challenge": {…}, "registrations": […], "nipost": {…}, …}
+//	  "progress": {"challenge": {…}, "registrations": […], "nipost": {…}, …},
+//	  "tags": "2026-01-01T00:00:00Z customer=acme\n…"
 //	}
 //
 // An import may have a chain, too: the ATXs that identities build on, which are validated

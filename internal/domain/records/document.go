@@ -10,6 +10,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/smeshery/smeshery/internal/domain/tags"
 	"github.com/smeshery/smeshery/internal/platform/textfile"
 	"github.com/smeshery/smeshery/pkg/atx"
 	"github.com/smeshery/smeshery/pkg/network"
@@ -33,6 +34,8 @@ type Document struct {
 	// Backup is the file in which the identity's worker keeps its last ATX and its challenge. It is ahead of
 	// Progress if the database was restored.
 	Backup json.RawMessage `json:"backup,omitempty"`
+	// Tags are merged with those that the importing node has.
+	Tags tags.History `json:"tags,omitempty"`
 	// Chain may serve the other documents of an import, too.
 	Chain *Chain `json:"chain,omitempty"`
 }

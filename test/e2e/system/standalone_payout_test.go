@@ -20,17 +20,19 @@ import (
 	"github.com/smeshery/smeshery/test/e2e/harness"
 )
 
-// The payer and the node are killed at random, and each run gets the rows in another order and another file.
+// The payer and the node are killed at random, and each run gets the rows in another order and another file. Then
+// it pays the statement of the rewards from that time.
 func TestWallet_PaysEachRowOnceThroughKills(t *testing.T) {
 	needs.Suite(t)
 	const rows, kills = 2000, 9
-	s := harness.NewStandalone(t)
+	s := harness.NewStandalone(t, "--identities", "3")
 	s.Args[slices.Index(s.Args, "--grpc-public-listener")+1] = porttest.Reserve(t)
 	s.Start()
 	s.Reach(harness.QuickFirst + 1)
 	require.Eventually(t, func() bool { return len(s.Rewards(harness.QuickFirst, harness.QuickFirst+50)) > 0 },
 		time.Minute, 100*time.Millisecond)
 	(&wallets{t: t, data: s.Dir, api: s.Public}).transact("spawn")
+	farm := tagCustomers(t, s)
 
 	owed := make(map[string]harness.Number)
 	var lines []string
@@ -85,4 +87,9 @@ func TestWallet_PaysEachRowOnceThroughKills(t *testing.T) {
 	for to, amount := range owed {
 		require.Equal(t, amount, s.Account(to).Current.Balance, to)
 	}
+
+	farm.payStatement(func(file string) {
+		harness.Stdout(t, "wallet", "pay", file, "--batch", "statement", "--file", filepath.Join(s.Dir, "wallet.json"),
+			"--journal", journal, "--first-nonce", fmt.Sprint(1+rows), "--api", s.Public, "--timeout", "3m", "--yes")
+	})
 }

@@ -168,3 +168,8 @@ func (r *stepRow) forClients() (IdentityStep, error) {
 func KeyNames(ctx context.Context, q store.Querier) (map[string]bool, error) {
 	return store.Map[string, bool](ctx, q, statement("key_names"))
 }
+
+// Names returns the names of the key files of the identities that the node has or had.
+func Names(ctx context.Context, q store.Querier) (map[wire.NodeID]string, error) {
+	return store.Map[wire.NodeID, string](ctx, q, statement("names"))
+}

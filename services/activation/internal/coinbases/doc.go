@@ -4,6 +4,4 @@
 // The node's coinbase is a row of the table settings, and those of identities are in identity_options. Each replica has
 // a second copy of both in a file beside its keys. Each Change has a time, so the copies merge: the later change wins.
 // The removal of a coinbase is a change too.
-//
-// The file has one change on each line, as JSON, and only grows. A damaged line is skipped.
 package coinbases

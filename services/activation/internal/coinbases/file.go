@@ -1,22 +1,18 @@
 package coinbases
 
 import (
-	"bytes"
 	"encoding/hex"
-	"encoding/json"
 	"errors"
-	"io/fs"
-	"os"
-	"path/filepath"
 
-	"github.com/smeshery/smeshery/internal/platform/atomicfile"
+	"github.com/smeshery/smeshery/internal/platform/slicesx"
 	"github.com/smeshery/smeshery/pkg/address"
 	"github.com/smeshery/smeshery/pkg/wire"
+	"github.com/smeshery/smeshery/services/activation/internal/jsonlines"
 )
 
 // file is the second copy of the changes.
 type file struct {
-	path string
+	path jsonlines.File[line]
 	hrp  string
 }
 
@@ -44,11 +40,7 @@ func (f file) encode(c *Change) line {
 }
 
 // decode reports false for a line that is damaged, or has an address of another network.
-func (f file) decode(text []byte) (Change, bool) {
-	var in line
-	if json.Unmarshal(text, &in) != nil {
-		return Change{}, false
-	}
+func (f file) decode(in line) (Change, bool) {
 	c := Change{KeyFile: in.KeyFile, Time: in.Time}
 	id, idErr := hex.DecodeString(in.Identity)
 	copy(c.Identity[:], id)
@@ -63,49 +55,15 @@ func (f file) decode(text []byte) (Change, bool) {
 	return c, errors.Join(idErr, coinbaseErr, configuredErr) == nil && f.encode(&c) == in
 }
 
-func (f file) isMissing() bool {
-	_, err := os.Stat(f.path)
-	return errors.Is(err, fs.ErrNotExist)
-}
-
 func (f file) read() (changes []Change, _ error) {
-	content, err := os.ReadFile(f.path)
-	if err != nil && !errors.Is(err, fs.ErrNotExist) {
-		return nil, err
-	}
-	for text := range bytes.Lines(content) {
-		if c, ok := f.decode(text); ok {
+	lines, err := f.path.Read()
+	for _, in := range lines {
+		if c, ok := f.decode(in); ok {
 			changes = append(changes, c)
 		}
 	}
-	return changes, nil
+	return changes, err
 }
 
 // add returns when the changes are on disk.
-func (f file) add(changes []Change) error {
-	if len(changes) == 0 {
-		return nil
-	}
-	content := bytes.NewBufferString("\n") // it ends a line that a crash has cut off
-	for i := range changes {
-		if err := json.NewEncoder(content).Encode(f.encode(&changes[i])); err != nil {
-			return err
-		}
-	}
-	out, err := os.OpenFile(f.path, os.O_WRONLY|os.O_APPEND, 0)
-	if errors.Is(err, fs.ErrNotExist) {
-		return f.create(content.Bytes())
-	}
-	if err != nil {
-		return err
-	}
-	_, err = out.Write(content.Bytes())
-	return errors.Join(err, out.Sync(), out.Close())
-}
-
-func (f file) create(content []byte) error {
-	if err := os.MkdirAll(filepath.Dir(f.path), 0o700); err != nil {
-		return err
-	}
-	return atomicfile.Create(f.path, content, 0o600)
-}
+func (f file) add(changes []Change) error { return f.path.Append(slicesx.Map(changes, f.encode)) }

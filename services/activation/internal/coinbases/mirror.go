@@ -11,6 +11,7 @@ import (
 
 	"github.com/smeshery/smeshery/internal/platform/store"
 	"github.com/smeshery/smeshery/pkg/wire"
+	"github.com/smeshery/smeshery/services/activation/internal/jsonlines"
 	"github.com/smeshery/smeshery/services/activation/internal/keys/journal"
 )
 
@@ -34,7 +35,7 @@ type Mirror struct {
 func NewMirror(db *store.DB, keys, hrp string, log *slog.Logger) *Mirror {
 	m := &Mirror{db: db, log: log, newest: beforeAll}
 	if keys != "" {
-		m.file = file{path: filepath.Join(keys, journal.Dir, "coinbases"), hrp: hrp}
+		m.file = file{path: jsonlines.File[line](filepath.Join(keys, journal.Dir, "coinbases")), hrp: hrp}
 	}
 	return m
 }
@@ -73,7 +74,7 @@ func (m *Mirror) openFile() error {
 		m.remember(changes)
 		return nil
 	}
-	if !m.file.isMissing() {
+	if !m.file.path.IsMissing() {
 		return nil
 	}
 	all := slices.Collect(maps.Values(m.identities))

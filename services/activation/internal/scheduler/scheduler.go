@@ -30,6 +30,7 @@ import (
 	"github.com/smeshery/smeshery/services/activation/internal/scheduler/storage"
 	"github.com/smeshery/smeshery/services/activation/internal/scheduler/tasks"
 	"github.com/smeshery/smeshery/services/activation/internal/scheduler/workerlistener"
+	"github.com/smeshery/smeshery/services/activation/internal/tagstore"
 	"github.com/smeshery/smeshery/services/activation/internal/validator/intake"
 )
 
@@ -84,6 +85,7 @@ type Scheduler struct {
 	poets     *poets.Servers
 	schedules *schedules.Store
 	coinbases *coinbases.Mirror
+	tags      *tagstore.Store
 	// smesher is nil where neither post-workers nor post-services are configured.
 	smesher *smeshing.Smesher
 	// listeners serve post-services; nil if none is configured, and before Start.
@@ -108,6 +110,7 @@ func New(cfg *config.Config, deps Deps) (*Scheduler, error) {
 	}, deps.Log, deps.Registry)
 	s.tasks = queue
 	s.coinbases = coinbases.NewMirror(deps.DB, cfg.Identities, cfg.Network.HRP, deps.Log)
+	s.tags = tagstore.New(deps.DB, cfg.Identities, deps.Log)
 	s.storage = workerlistener.New(cfg, workerlistener.Deps{
 		DB: deps.DB, Bus: deps.Bus, Queue: deps.Queue, Notify: queue.Notify, IsCutOff: deps.IsCutOff,
 		Log: deps.Log, Metrics: deps.Registry,
@@ -210,6 +213,7 @@ func (s *Scheduler) Run(ctx context.Context) error {
 	group.Go(func() error { return s.tasks.Run(ctx) })
 	group.Spawn(func() { s.deps.Queue.Serve(ctx, s.backend) })
 	group.Go(func() error { return s.storage.Run(ctx) })
+	group.Spawn(func() { s.mirrorTags(ctx) })
 	if s.listeners != nil {
 		group.Go(func() error { return s.listeners.Run(ctx) })
 	}
@@ -230,7 +234,8 @@ func (s *Scheduler) Serve(ctx context.Context) error {
 	_, e2 := bus.Serve(ctx, s.deps.Bus, contract.ConfigureIdentity(s.cfg.Replica), queue, s.configureIdentity)
 	_, e3 := bus.Serve(ctx, s.deps.Bus, contract.RequestData(), queue, s.requestData)
 	_, e4 := bus.Serve(ctx, s.deps.Bus, contract.SetSchedule(), queue, s.setSchedule)
-	return errors.Join(e1, e2, e3, e4, s.serveFarm(ctx), s.tasks.Serve(ctx))
+	_, e5 := bus.Serve(ctx, s.deps.Bus, contract.SetTags(), queue, withoutReply(s.setTags))
+	return errors.Join(e1, e2, e3, e4, e5, s.serveFarm(ctx), s.tasks.Serve(ctx))
 }
 
 // NotifyLeases implements keys.Scheduler.

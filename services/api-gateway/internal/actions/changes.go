@@ -5,11 +5,9 @@ import (
 	"context"
 	"fmt"
 
-	"github.com/dustin/go-humanize/english"
+	"github.com/dustin/go-humanize"
 	"google.golang.org/grpc/codes"
 	"google.golang.org/grpc/status"
-
-	"github.com/dustin/go-humanize"
 
 	pb "github.com/smeshery/smeshery/api/smeshery/v1"
 	"github.com/smeshery/smeshery/internal/contract"
@@ -64,18 +62,11 @@ func (s *Server) SetUnits(ctx context.Context, r *pb.SetUnitsRequest) (*pb.SetUn
 
 // resize stores the new size of each identity, with the bytes that it may delete. It stops at the first failure.
 func (s *Server) resize(ctx context.Context, identities []*activation.IdentityStep, changes []*pb.SizeChange) error {
-	for i, identity := range identities {
-		err := s.configure(ctx, identity.Node, func(o *contract.IdentityOptions) {
-			o.Units = changes[i].To
-			o.Shrink = changes[i].Deletable > 0
-			o.Deletable = changes[i].Deletable
-		})
-		if failure := statusOf(err); failure != nil {
-			return status.Errorf(failure.Code(), "changed %d of %s; %s: %s",
-				i, english.Plural(len(identities), "identity", ""), identity.Name, failure.Message())
-		}
-	}
-	return nil
+	return s.configureAll(ctx, identities, func(i int, o *contract.IdentityOptions) {
+		o.Units = changes[i].To
+		o.Shrink = changes[i].Deletable > 0
+		o.Deletable = changes[i].Deletable
+	})
 }
 
 // checkDeletionConfirmed returns the most bytes that changes delete, or an error if the request confirms fewer.

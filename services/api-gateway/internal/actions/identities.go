@@ -20,6 +20,7 @@ import (
 	pb "github.com/smeshery/smeshery/api/smeshery/v1"
 	"github.com/smeshery/smeshery/internal/contract"
 	"github.com/smeshery/smeshery/internal/domain/read/activation"
+	"github.com/smeshery/smeshery/internal/domain/tags"
 	"github.com/smeshery/smeshery/internal/platform/bus"
 	"github.com/smeshery/smeshery/internal/platform/telemetry"
 	"github.com/smeshery/smeshery/pkg/wire"
@@ -34,7 +35,8 @@ var validPrefix = regexp.MustCompile(`^[A-Za-z0-9][A-Za-z0-9_-]{0,39}$`)
 // AddIdentities implements ActionService. It stops at the first failure, and keeps the identities that it has added.
 func (s *Server) AddIdentities(ctx context.Context, r *pb.AddIdentitiesRequest) (*pb.Action, error) {
 	coinbase, err := s.parseCoinbase(r.Coinbase)
-	err = cmp.Or(err, s.checkUnits(r.Units), s.checkSchedule(r.Schedule), s.checkPlacement(ctx, r.Placement))
+	err = cmp.Or(err, s.checkUnits(r.Units), s.checkSchedule(r.Schedule), checkTags(r.Tags),
+		s.checkPlacement(ctx, r.Placement))
 	if err != nil {
 		return nil, err
 	}
@@ -79,6 +81,7 @@ func (s *Server) planAddition(r *pb.AddIdentitiesRequest, names []string, coinba
 		for batch := range slices.Chunk(names, contract.MaxAddedIdentities) {
 			ids, err := s.add(ctx, batch, options)
 			goal.Initialized = append(goal.Initialized, ids...)
+			err = cmp.Or(err, s.tagNew(ctx, ids, r.Tags))
 			switch failure := statusOf(err); {
 			case failure != nil && len(goal.Initialized) == 0:
 				return failure.Err()
@@ -113,6 +116,9 @@ func describeAddition(r *pb.AddIdentitiesRequest, names []string) string {
 	}
 	if r.Schedule != "" {
 		text += ", schedule: " + r.Schedule
+	}
+	if len(r.Tags) > 0 {
+		text += fmt.Sprintf(", tags: %.500s", tags.Set(r.Tags))
 	}
 	if r.Placement != "" {
 		text += fmt.Sprintf(", placement: %.512q", r.Placement)
@@ -240,6 +246,20 @@ func (s *Server) findIdentity(ctx context.Context, text string) (*activation.Ide
 
 // nameOf names an identity in the audit, which outlasts the names of files.
 func nameOf(i *activation.IdentityStep) string { return fmt.Sprintf("%s (%x)", i.Name, i.Node[:5]) }
+
+// configureAll changes the options of one identity after the other, and stops at the first failure.
+func (s *Server) configureAll(
+	ctx context.Context, identities []*activation.IdentityStep, change func(int, *contract.IdentityOptions),
+) error {
+	for i, identity := range identities {
+		err := s.configure(ctx, identity.Node, func(o *contract.IdentityOptions) { change(i, o) })
+		if failure := statusOf(err); failure != nil {
+			return status.Errorf(failure.Code(), "changed %d of %s; %s: %s",
+				i, english.Plural(len(identities), "identity", ""), identity.Name, failure.Message())
+		}
+	}
+	return nil
+}
 
 // configure changes some options of an identity. It calls every activation, because the holder of the identity's lease
 // must learn of them, and the lease may be moving. It succeeds if any activation has stored the options.

@@ -96,15 +96,26 @@ func (a API) SetSchedule(ctx context.Context, r *pb.SetScheduleRequest) (*pb.Set
 
 // SetCoinbase implements ActionService. No resource owns the coinbase of the node itself.
 func (a API) SetCoinbase(ctx context.Context, r *pb.SetCoinbaseRequest) (*pb.Action, error) {
-	if r.Identity != "" {
-		if err := a.checkNotOwned(ctx, editField("spec.coinbase"), r.Identity); err != nil {
+	if selectors := r.Selectors(); len(selectors) > 0 {
+		const advice = "edit spec.coinbase of that resource, or of its IdentitySet for all its members"
+		if err := a.checkNotOwned(ctx, advice, selectors...); err != nil {
 			return nil, err
 		}
 	}
 	return a.Server.SetCoinbase(ctx, r)
 }
 
-// checkNotOwned refuses a selection of names, ids and patterns if a resource owns any identity in it.
+// SetTags implements ActionService.
+func (a API) SetTags(ctx context.Context, r *pb.SetTagsRequest) (*pb.Action, error) {
+	if !serve.IsKubernetesOperator(ctx) {
+		if err := a.checkNotOwned(ctx, `its labels are the tags, so use "kubectl label"`, r.Identities...); err != nil {
+			return nil, err
+		}
+	}
+	return a.Server.SetTags(ctx, r)
+}
+
+// checkNotOwned refuses some selectors if a resource owns any identity that they match.
 func (a API) checkNotOwned(ctx context.Context, advice string, selection ...string) error {
 	if !a.HasOperator {
 		return nil

@@ -44,22 +44,28 @@ func (s *Server) setSmeshing(ctx context.Context, description string, r contract
 // SetCoinbase implements ActionService.
 func (s *Server) SetCoinbase(ctx context.Context, r *pb.SetCoinbaseRequest) (*pb.Action, error) {
 	coinbase, err := s.parseCoinbase(r.Coinbase)
+	selectors := r.Selectors()
 	switch {
 	case err != nil:
 		return nil, err
-	case r.Identity == "" && coinbase == nil:
+	case len(selectors) == 0 && coinbase == nil:
 		return nil, invalid("coinbase is missing")
-	case r.Identity == "":
+	case len(selectors) == 0:
 		return s.setSmeshing(ctx, "Set the node's coinbase to "+r.Coinbase,
 			contract.SmeshingRequest{Coinbase: coinbase})
 	}
-	identity, err := s.findIdentity(ctx, r.Identity)
+	snapshot, err := s.Monitor.Complete(ctx)
 	if err != nil {
 		return nil, err
 	}
-	description := fmt.Sprintf("Set the coinbase of %s to %s", nameOf(identity), cmp.Or(r.Coinbase, "the node's"))
+	identities, err := snapshot.FindAll(selectors)
+	if err != nil {
+		return nil, err
+	}
+	description := fmt.Sprintf("Set the coinbase of %s to %s", describeSelection(identities, selectors),
+		cmp.Or(r.Coinbase, "the node's"))
 	return s.runAndRefresh(ctx, description, func(ctx context.Context) error {
-		return s.configure(ctx, identity.Node, func(o *contract.IdentityOptions) { o.Coinbase = coinbase })
+		return s.configureAll(ctx, identities, func(_ int, o *contract.IdentityOptions) { o.Coinbase = coinbase })
 	})
 }
 

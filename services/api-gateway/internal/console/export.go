@@ -11,6 +11,7 @@ import (
 
 	pb "github.com/smeshery/smeshery/api/smeshery/v1"
 	"github.com/smeshery/smeshery/internal/domain/read/state"
+	"github.com/smeshery/smeshery/internal/domain/tags"
 	"github.com/smeshery/smeshery/internal/platform/slicesx"
 	"github.com/smeshery/smeshery/pkg/rewards"
 	"github.com/smeshery/smeshery/pkg/wire"
@@ -46,13 +47,7 @@ func (s *sheet) write(rows [][]string) error {
 
 // cells formats a row, so that spreadsheets run no text as a formula.
 func cells(values ...any) []string {
-	return slicesx.Map(values, func(v *any) string {
-		text := fmt.Sprint(*v)
-		if strings.IndexAny(text, "=+-@\t\r\n") == 0 {
-			return "'" + text
-		}
-		return text
-	})
+	return pb.TextCells(slicesx.Map(values, func(v *any) string { return fmt.Sprint(*v) }))
 }
 
 // export returns the handler of a CSV download, whose rows fill writes. A failure before the first row shows an error
@@ -93,7 +88,7 @@ func exportIdentities(r *request, s *sheet) error {
 	s.header = []string{
 		"name", "id", "state", "units", "labels_done", "labels_total", "weight", "eligibilities", "rewarded", "pending",
 		"lost", "lost_for", "last_reward_layer", "last_reward_smh", "note",
-		"expected_smh", "next_expected_smh", "lost_smh",
+		"expected_smh", "next_expected_smh", "lost_smh", "tags",
 	}
 	epoch := r.snapshot.Status.Epoch
 	return s.write(slicesx.Map(all, func(row **pb.Identity) []string {
@@ -103,7 +98,7 @@ func exportIdentities(r *request, s *sheet) error {
 			e.GetRewarded(), e.GetPending(), e.GetLost(), e.Reasons(),
 			i.LastReward.GetLayer(), decimal(i.LastReward.GetAmount()), i.Note,
 			decimal(pb.IncomeOf(i.Income, epoch).GetExpected()), decimal(pb.IncomeOf(i.Income, epoch+1).GetExpected()),
-			decimal(pb.TotalLost(i.Income)))
+			decimal(pb.TotalLost(i.Income)), tags.Set(i.Tags))
 	}))
 }
 

@@ -9,15 +9,20 @@ import (
 	"strings"
 
 	"github.com/dustin/go-humanize"
+	"google.golang.org/grpc/codes"
+	"google.golang.org/grpc/status"
 	"google.golang.org/protobuf/proto"
 	"google.golang.org/protobuf/reflect/protoreflect"
 
 	pb "github.com/smeshery/smeshery/api/smeshery/v1"
 	"github.com/smeshery/smeshery/internal/domain/read/activation"
+	"github.com/smeshery/smeshery/internal/domain/tags"
 	"github.com/smeshery/smeshery/internal/farm/schedule"
 	"github.com/smeshery/smeshery/pkg/post"
 	"github.com/smeshery/smeshery/services/api-gateway/internal/actions"
 )
+
+const selectorsHelp = "Names, ids, patterns such as rack7-*, or tags such as customer=acme."
 
 // form is the page on which an action is explained and confirmed.
 type form struct {
@@ -77,7 +82,7 @@ func submitChange[T any](
 
 func (c *Console) forms(now *pb.Status) []form {
 	all := slices.Concat(c.smeshingForms(now), c.dataForms(), c.diskForms(), c.moveForms(), c.workerForms(),
-		c.departureForms(now), []form{c.scheduleForm(), c.logForm(), c.webhookForm()})
+		c.departureForms(now), []form{c.tagsForm(), c.scheduleForm(), c.logForm(), c.webhookForm()})
 	return slices.DeleteFunc(all, func(f form) bool { return f.changesResources && c.Actions.HasOperator })
 }
 
@@ -115,14 +120,14 @@ func (c *Console) smeshingForms(now *pb.Status) []form {
 				Optional: true,
 			},
 			{
-				Name: "identity", Label: "Identity",
-				Help:     "A name or an id. Leave empty to change all identities that have no coinbase of their own.",
+				Name: "identity", Label: "Identities",
+				Help:     selectorsHelp + " Leave empty to change all identities that have no coinbase of their own.",
 				Optional: true,
 			},
 		},
 		do: submit(c.Actions.SetCoinbase, func(r *request, in *pb.SetCoinbaseRequest) {
 			in.Coinbase = r.text("coinbase")
-			in.Identity = r.text("identity")
+			in.Identities = strings.Fields(r.text("identity"))
 		}),
 		prepare: c.showOwnCoinbase,
 	}}
@@ -214,7 +219,7 @@ func (c *Console) dataForms() []form {
 				"file is changed.", "The result appears in the identity's tasks. Damage is also shown on the overview.",
 		},
 		Fields: []field{
-			{Name: "identity", Label: "Identities", Help: "A name, an id or a pattern like rack7-*.", Optional: true},
+			{Name: "identity", Label: "Identities", Help: "A name, an id, a pattern or a tag.", Optional: true},
 			{Name: "disk", Label: "Or a disk", Help: "WORKER:DISK, or a storage worker.", Optional: true},
 			{
 				Name: "percent", Label: "Percentage of labels", Help: "0.0001 to 100.",
@@ -228,6 +233,28 @@ func (c *Console) dataForms() []form {
 		}),
 		HasPreview: true,
 	}}
+}
+
+func (c *Console) tagsForm() form {
+	return form{
+		Name: "tags", Title: "Change tags", Summary: "Record who owns identities, or where they are.",
+		changesResources: true,
+		Effects: []string{
+			"Rewards count for the new tags from the next layer on. Earlier statements do not change.",
+			"Other tags of these identities are kept.",
+		},
+		Fields: []field{
+			identitiesField,
+			{Name: "tags", Label: "Tags", Help: "Such as customer=acme,rack=7. An empty value removes a tag."},
+		},
+		do: submit(c.Actions.SetTags, func(r *request, in *pb.SetTagsRequest) {
+			in.Identities = strings.Fields(r.text("identity"))
+			var err error
+			if in.Tags, err = tags.Parse(r.text("tags")); err != nil {
+				r.parseErr = status.Error(codes.InvalidArgument, err.Error())
+			}
+		}),
+	}
 }
 
 func (c *Console) scheduleForm() form {
@@ -249,7 +276,7 @@ func (c *Console) scheduleForm() form {
 			"With `auto`, the node spreads each disk across the schedules so that its proofs fit in every gap.",
 		},
 		Fields: []field{
-			{Name: "identity", Label: "Identities", Help: "Names, ids or patterns such as rack7-*."},
+			identitiesField,
 			{Name: "schedule", Label: "Schedule", Choices: append(names, schedule.Auto)},
 			{Name: "loss", Label: "If it may cost an epoch", Choices: []string{refuse, accept}},
 		},

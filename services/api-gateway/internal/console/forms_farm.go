@@ -14,7 +14,7 @@ const answerNo, answerYes = "no", "yes"
 var (
 	diskField       = field{Name: "disk", Label: "Disk", Help: "WORKER:DISK, such as rack7:d3."}
 	disksField      = field{Name: "disk", Label: "Disk", Help: "WORKER:DISK, or a storage worker."}
-	identitiesField = field{Name: "identity", Label: "Identities", Help: "Names, ids or patterns such as rack7-*."}
+	identitiesField = field{Name: "identity", Label: "Identities", Help: selectorsHelp}
 	rateField       = field{
 		Name: "rate", Label: "Rate", Optional: true,
 		Help: "Maximum read rate per disk and second, such as 100MB.",

@@ -114,7 +114,7 @@ func (c *Console) load(r *request, p page) *frame {
 	defer cancel()
 	f := &frame{
 		template: p.template, code: http.StatusOK, Title: p.title, Section: p.section, URL: r.URL,
-		User: r.user, Snapshot: r.snapshot,
+		User: r.user, Snapshot: r.snapshot, Still: p.template == statementPage,
 	}
 	data, err := p.load(ctx, r)
 	f.Data = data

@@ -157,6 +157,7 @@ func (c *Console) routes() http.Handler {
 		"/disk":              {"disk", "Disk", "Farm", onceRead(diskPage)},
 		"/copies":            {"copies", "Unused and damaged data", "Farm", onceRead(copies)},
 		"/wallet":            {"wallet", "Wallet", "Wallet", c.wallet},
+		"/statement":         {statementPage, "Statement", "Wallet", c.statement},
 		"/layers":            {"layers", "Layers", "Explorer", c.layers},
 		"/layers/{id}":       {"layer", "Layer", "Explorer", c.layer},
 		"/blocks/{id}":       {"block", "Block", "Explorer", c.block},
@@ -176,6 +177,7 @@ func (c *Console) routes() http.Handler {
 	mux.Handle("GET /identities.csv", c.authenticated(c.export(exportIdentities)))
 	mux.Handle("GET /epochs.csv", c.authenticated(c.export(c.exportEpochs)))
 	mux.Handle("GET /rewards.csv", c.authenticated(c.export(c.exportRewards)))
+	mux.Handle("GET /statement.csv", c.authenticated(c.export(c.exportStatement)))
 	mux.Handle("GET /transactions.csv", c.authenticated(c.export(c.exportTransactions)))
 	mux.Handle("POST /actions/{id}", c.authenticated(c.action))
 	mux.HandleFunc("GET /login", c.loginForm)

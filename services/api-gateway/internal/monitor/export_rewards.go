@@ -2,6 +2,8 @@ package monitor
 
 import (
 	"context"
+	"maps"
+	"slices"
 
 	"google.golang.org/grpc"
 	"google.golang.org/grpc/codes"
@@ -13,6 +15,7 @@ import (
 	"github.com/smeshery/smeshery/internal/platform/slicesx"
 	"github.com/smeshery/smeshery/pkg/wire"
 	"github.com/smeshery/smeshery/services/api-gateway/internal/node"
+	"github.com/smeshery/smeshery/services/api-gateway/internal/statement"
 )
 
 // ExportRewards implements NodeService.
@@ -41,23 +44,111 @@ func (m *Monitor) sendRewards(
 		}
 		return state.ExportRewards(ctx, m.node.DB, state.RewardFilter{Layers: layers, Coinbase: coinbase[:]}, send)
 	}
-	ids, err := m.earners(ctx, r.Identities)
+	owners, err := m.owners(ctx, r.Identities)
 	if err != nil {
 		return err
 	}
-	return state.ExportRewardsOf(ctx, m.node.DB, ids, layers, send)
+	clock := m.node.Network.Clock()
+	return state.ExportRewardsOf(ctx, m.node.DB, owners.IDs(), layers, func(page []wire.Reward) error {
+		return send(slices.DeleteFunc(page, func(reward wire.Reward) bool {
+			_, isSelected := owners.At(reward.SmesherID, clock.Start(reward.Layer))
+			return !isSelected
+		}))
+	})
 }
 
-// earners returns the ids of the named identities. Without names it also returns the identities that have left the
-// node, because an export must have the rewards that they earned before.
-func (m *Monitor) earners(ctx context.Context, names []string) ([]wire.NodeID, error) {
-	if len(names) == 0 {
-		return state.LocalIdentities(ctx, m.node.DB)
+// ExportStatement implements NodeService.
+func (s Server) ExportStatement(r *pb.ExportStatementRequest, stream grpc.ServerStreamingServer[pb.Statement]) error {
+	return node.Failed(s.Monitor.Statement(stream.Context(), r, stream.Send))
+}
+
+// Statement passes the parts of a statement to send. After an error, rows are missing.
+func (m *Monitor) Statement(ctx context.Context, r *pb.ExportStatementRequest, send func(*pb.Statement) error) error {
+	if err := statement.CheckGroups(r.GroupBy); err != nil {
+		return status.Error(codes.InvalidArgument, err.Error())
 	}
-	snapshot, err := m.RecentComplete(ctx)
+	sums := &statement.Sums{Network: &m.node.Network, GroupBy: r.GroupBy, Send: send}
+	err := m.node.ExportFinal(ctx, wire.LayerID(r.FromLayer), (*wire.LayerID)(r.ToLayer),
+		func(layers state.Range) error { return m.sumRewards(ctx, r.Identities, layers, sums) })
+	if err != nil {
+		return err
+	}
+	return sums.Flush()
+}
+
+func (m *Monitor) sumRewards(ctx context.Context, selectors []string, layers state.Range, sums *statement.Sums) error {
+	owners, err := m.owners(ctx, selectors)
+	if err != nil {
+		return err
+	}
+	if sums.Names, err = activation.Names(ctx, m.node.DB); err != nil {
+		return err
+	}
+	sums.From, sums.To = layers.From, layers.To
+	clock := m.node.Network.Clock()
+	return state.ExportRewardsOf(ctx, m.node.DB, owners.IDs(), layers, func(page []wire.Reward) (err error) {
+		for i := 0; i < len(page) && err == nil; i++ {
+			if set, isSelected := owners.At(page[i].SmesherID, clock.Start(page[i].Layer)); isSelected {
+				err = sums.Add(&page[i], set)
+			}
+		}
+		return err
+	})
+}
+
+// owners returns the identities whose rewards some selectors select. They include those that have left the node,
+// because an export must have the rewards that they earned before.
+func (m *Monitor) owners(ctx context.Context, selectors []string) (*statement.Owners, error) {
+	selection, err := m.selectRewards(ctx, selectors)
 	if err != nil {
 		return nil, err
 	}
-	found, err := snapshot.FindAll(names)
-	return slicesx.Map(found, func(step **activation.IdentityStep) wire.NodeID { return (*step).Node }), err
+	ids := slices.Collect(maps.Keys(selection.Named))
+	if len(ids) == 0 || len(selection.Selectors) > 0 {
+		former, err := state.LocalIdentities(ctx, m.node.DB)
+		if err != nil {
+			return nil, err
+		}
+		ids = append(ids, former...)
+	}
+	histories, err := activation.TagHistories(ctx, m.node.DB, ids)
+	if err != nil {
+		return nil, err
+	}
+	for _, selector := range selection.Selectors { // a mistyped customer must not look like one without rewards
+		if !statement.HasEverMatched(selector, ids, histories) {
+			return nil, status.Errorf(codes.NotFound, "no identity of this node has ever had the tags %.80q", selector)
+		}
+	}
+	return statement.NewOwners(selection, ids, histories), nil
+}
+
+// selectRewards resolves names, ids and patterns. Conditions on tags are kept, because they depend on the time.
+func (m *Monitor) selectRewards(ctx context.Context, texts []string) (selection statement.Selection, _ error) {
+	if len(texts) == 0 {
+		return selection, nil
+	}
+	snapshot, err := m.RecentComplete(ctx)
+	if err != nil {
+		return selection, err
+	}
+	parsed, err := snapshot.parseSelectors(texts)
+	if err != nil {
+		return selection, err
+	}
+	selection.Named = make(map[wire.NodeID]bool)
+	for _, s := range parsed {
+		if s.tags != nil {
+			selection.Selectors = append(selection.Selectors, s.tags)
+			continue
+		}
+		positions := snapshot.positionsOf(&s)
+		if len(positions) == 0 {
+			return selection, s.notFound()
+		}
+		for _, position := range positions {
+			selection.Named[snapshot.rows.steps[position].Node] = true
+		}
+	}
+	return selection, nil
 }

@@ -24,8 +24,9 @@ func TestExportRewards_HasEachLocalRewardOnceInOrder(t *testing.T) {
 	db.exec(`INSERT INTO state.rewards (node_id, layer, coinbase, total_reward, layer_reward)
 		SELECT sha256(name::bytea), layer, substr(sha256(''), 1, 24), 2, 1
 		FROM unnest('{a.key,b.key,c.key,foreign.key}'::text[]) AS name, generate_series(1, $1::int) AS layer`, layers)
-	ids, err := db.monitorAt(time.Now()).earners(t.Context(), nil)
+	owners, err := db.monitorAt(time.Now()).owners(t.Context(), nil)
 	require.NoError(t, err)
+	ids := owners.IDs()
 	require.Len(t, ids, 3)
 
 	for between, count := range map[state.Range]int{{To: layers}: layers, {From: 7, To: 1031}: 1025, {From: 9}: 0} {

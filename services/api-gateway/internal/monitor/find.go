@@ -2,6 +2,7 @@ package monitor
 
 import (
 	"path"
+	"slices"
 	"strings"
 
 	"google.golang.org/grpc/codes"
@@ -10,56 +11,112 @@ import (
 	pb "github.com/smeshery/smeshery/api/smeshery/v1"
 	"github.com/smeshery/smeshery/internal/domain/keyfile"
 	"github.com/smeshery/smeshery/internal/domain/read/activation"
+	"github.com/smeshery/smeshery/internal/domain/tags"
 )
 
-// Each pattern is compared with all identities, so their number and their length are bounded.
+// Each pattern and each condition on tags is compared with all identities, so their number and length are bounded.
 const (
 	maxPatterns      = 100
 	maxPatternLength = 100
 )
 
-// Find returns the identity with an id or with the name of a key file, or NotFound. The name may lack ".key", and the
-// id may be shortened. An id that fits several identities is an InvalidArgument.
-func (v *FarmView) Find(text string) (*activation.IdentityStep, error) {
-	position, found, err := v.newIdentityIndex().lookUp(text)
-	switch {
-	case err != nil:
-		return nil, err
-	case !found:
-		return nil, identityNotFound(text)
-	}
-	return &v.rows.steps[position], nil
+// identitySelector is a name, an id, a pattern of names such as rack7-*, or conditions on tags.
+type identitySelector struct {
+	text string
+	// position is that of the identity with the name or the id, if there is one.
+	position int
+	isNamed  bool
+	tags     tags.Selector
 }
 
-func identityNotFound(text string) error {
+func (s *identitySelector) notFound() error {
+	if s.tags != nil {
+		return status.Errorf(codes.NotFound, "no identity on this node has the tags %.80q", s.text)
+	}
 	return status.Errorf(codes.NotFound,
-		"identity %.80q is not on this node; expected a key file name or an id", text)
+		"identity %.80q is not on this node; expected a key file name or an id, a pattern, or KEY=VALUE", s.text)
 }
 
-// FindAll is Find for several texts, each of which must match. A text that is no name and no id is a pattern of names,
-// such as rack7-*. FindAll returns each identity once, in the order of the names.
-func (v *FarmView) FindAll(texts []string) ([]*activation.IdentityStep, error) {
-	if len(texts) == 0 {
-		return nil, status.Error(codes.InvalidArgument, "identities is empty; * selects all")
-	}
+// parseSelectors fails with InvalidArgument. A name may lack ".key", and an id may be shortened as long as it fits only
+// one identity.
+func (v *FarmView) parseSelectors(texts []string) ([]identitySelector, error) {
 	index := v.newIdentityIndex()
-	selected := make([]bool, len(v.identities))
+	selectors := make([]identitySelector, len(texts))
 	patterns := 0
-	for _, text := range texts {
-		position, found, err := index.lookUp(text)
-		if err != nil {
+	for i, text := range texts {
+		s := &selectors[i]
+		s.text = text
+		var err error
+		if s.position, s.isNamed, err = index.lookUp(text); err != nil {
 			return nil, err
 		}
-		if found {
-			selected[position] = true
+		if s.isNamed {
 			continue
 		}
 		patterns++
 		if patterns > maxPatterns {
 			return nil, status.Errorf(codes.InvalidArgument, "more than %d patterns", maxPatterns)
 		}
-		if matched := v.selectMatching(selected, text); !matched {
-			return nil, identityNotFound(text)
+		if !tags.IsSelector(text) {
+			continue
+		}
+		if s.tags, err = tags.ParseSelector(text); err != nil {
+			return nil, status.Error(codes.InvalidArgument, err.Error())
+		}
+	}
+	return selectors, nil
+}
+
+// positionsOf returns the positions of the identities that a selector matches. A pattern may lack ".key".
+func (v *FarmView) positionsOf(s *identitySelector) (positions []int) {
+	if s.isNamed {
+		return []int{s.position}
+	}
+	pattern := strings.TrimSuffix(s.text, ".key") + ".key"
+	for i, identity := range v.identities {
+		var isMatch bool
+		if s.tags != nil {
+			isMatch = s.tags.Matches(identity.Tags)
+		} else if len(s.text) <= maxPatternLength {
+			isMatch, _ = path.Match(pattern, identity.Name) // a malformed pattern matches nothing
+		}
+		if isMatch {
+			positions = append(positions, i)
+		}
+	}
+	return positions
+}
+
+// Find returns the identity that a selector matches. The error is NotFound, or InvalidArgument if there are several.
+func (v *FarmView) Find(text string) (*activation.IdentityStep, error) {
+	found, err := v.FindAll([]string{text})
+	if err != nil {
+		return nil, err
+	}
+	if len(found) > 1 {
+		return nil, status.Errorf(codes.InvalidArgument, "%.80q matches %d identities, expected one", text, len(found))
+	}
+	return found[0], nil
+}
+
+// FindAll returns the identities that some selectors match, each once and in the order of the names. Each selector must
+// match one.
+func (v *FarmView) FindAll(texts []string) ([]*activation.IdentityStep, error) {
+	if len(texts) == 0 {
+		return nil, status.Error(codes.InvalidArgument, "identities is empty; * selects all")
+	}
+	selectors, err := v.parseSelectors(texts)
+	if err != nil {
+		return nil, err
+	}
+	selected := make([]bool, len(v.identities))
+	for _, s := range selectors {
+		positions := v.positionsOf(&s)
+		if len(positions) == 0 {
+			return nil, s.notFound()
+		}
+		for _, position := range positions {
+			selected[position] = true
 		}
 	}
 	var found []*activation.IdentityStep
@@ -69,6 +126,24 @@ func (v *FarmView) FindAll(texts []string) ([]*activation.IdentityStep, error) {
 		}
 	}
 	return found, nil
+}
+
+// HasAll reports whether each selector is the name or the id of an identity in this view.
+func (v *FarmView) HasAll(texts []string) bool {
+	selectors, err := v.parseSelectors(texts)
+	return err == nil && !slices.ContainsFunc(selectors, func(s identitySelector) bool { return !s.isNamed })
+}
+
+// selected returns the identities that any of some selectors matches, which may be none.
+func (v *FarmView) selected(texts []string) (map[*pb.Identity]bool, error) {
+	selectors, err := v.parseSelectors(texts)
+	selected := make(map[*pb.Identity]bool)
+	for _, s := range selectors {
+		for _, position := range v.positionsOf(&s) {
+			selected[v.identities[position]] = true
+		}
+	}
+	return selected, err
 }
 
 // identityIndex has the positions of identities by their names, and by the first digits of their ids.
@@ -117,19 +192,4 @@ func (x identityIndex) lookUp(text string) (position int, found bool, _ error) {
 		found = true
 	}
 	return position, found, nil
-}
-
-// selectMatching selects the identities whose names match a pattern, with or without ".key".
-func (v *FarmView) selectMatching(selected []bool, pattern string) (matched bool) {
-	if len(pattern) > maxPatternLength {
-		return false
-	}
-	pattern = strings.TrimSuffix(pattern, ".key") + ".key"
-	for i, identity := range v.identities {
-		if ok, _ := path.Match(pattern, identity.Name); ok { // a malformed pattern matches nothing
-			selected[i] = true
-			matched = true
-		}
-	}
-	return matched
 }

@@ -63,6 +63,7 @@ func (r *farmRows) describeIdentity(step *activation.IdentityStep) *pb.Identity 
 	return &pb.Identity{
 		Id:            hex.EncodeToString(id[:]),
 		Name:          step.Name,
+		Tags:          r.tags[id],
 		State:         stateOf(step.Step),
 		Since:         timestamppb.New(step.Since),
 		NextDeadline:  deadlineOf(r.calendarOf(id), step, r.now),

@@ -9,6 +9,7 @@ import (
 
 	pb "github.com/smeshery/smeshery/api/smeshery/v1"
 	"github.com/smeshery/smeshery/internal/domain/read/activation"
+	"github.com/smeshery/smeshery/internal/domain/tags"
 	"github.com/smeshery/smeshery/internal/farm/schedule"
 	"github.com/smeshery/smeshery/internal/platform/store"
 	"github.com/smeshery/smeshery/pkg/address"
@@ -89,6 +90,7 @@ func TestIdentity_EachFieldIsSet(t *testing.T) {
 	late := twoPhases(schedule.Default)
 	f.schedules = late.schedules
 	f.scheduled = map[wire.NodeID]activation.IdentitySchedule{id: late.scheduled[wire.NodeID{1}]}
+	f.tags = map[wire.NodeID]tags.Set{id: {"customer": "acme"}}
 	f.steps[0].Since = f.now
 	f.steps[0].Message = "the proof failed"
 	f.details[0].Signing = signing.Imported

@@ -14,6 +14,7 @@ import (
 	"github.com/smeshery/smeshery/internal/contract"
 	"github.com/smeshery/smeshery/internal/domain/keyfile"
 	"github.com/smeshery/smeshery/internal/domain/read/activation"
+	"github.com/smeshery/smeshery/internal/domain/tags"
 	"github.com/smeshery/smeshery/internal/platform/slicesx"
 	"github.com/smeshery/smeshery/services/api-gateway/internal/triage"
 )
@@ -79,8 +80,11 @@ func (v *FarmView) Matching(r *pb.ListIdentitiesRequest) ([]*pb.Identity, error)
 	if err != nil {
 		return nil, err
 	}
-	filter := identityFilter{query: strings.ToLower(strings.TrimSpace(r.Query)), state: r.State, placement: r.Placement}
-	if filter == (identityFilter{}) {
+	filter, err := v.filterOf(r)
+	if err != nil {
+		return nil, err
+	}
+	if cmp.Or(filter.query, filter.state, filter.placement) == "" && len(filter.selections) == 0 {
 		return all, nil
 	}
 	var matching []*pb.Identity
@@ -93,9 +97,37 @@ func (v *FarmView) Matching(r *pb.ListIdentitiesRequest) ([]*pb.Identity, error)
 }
 
 // identityFilter selects identities. An empty field matches all of them.
-type identityFilter struct{ query, state, placement string }
+type identityFilter struct {
+	query, state, placement string
+	// selections has the identities of each list of selectors.
+	selections []map[*pb.Identity]bool
+}
+
+func (v *FarmView) filterOf(r *pb.ListIdentitiesRequest) (identityFilter, error) {
+	query := strings.TrimSpace(r.Query)
+	filter := identityFilter{query: strings.ToLower(query), state: r.State, placement: r.Placement}
+	lists := [][]string{r.Identities}
+	if tags.IsSelector(query) || keyfile.IsPattern(query) {
+		filter.query = ""
+		lists = append(lists, strings.Fields(query))
+	}
+	for _, selectors := range lists {
+		if len(selectors) == 0 {
+			continue
+		}
+		selected, err := v.selected(selectors)
+		if err != nil {
+			return filter, err
+		}
+		filter.selections = append(filter.selections, selected)
+	}
+	return filter, nil
+}
 
 func (f identityFilter) matches(identity *pb.Identity) bool {
+	if slices.ContainsFunc(f.selections, func(selected map[*pb.Identity]bool) bool { return !selected[identity] }) {
+		return false
+	}
 	place := contract.Place{Worker: identity.Storage.GetStorageWorker(), Disk: identity.Storage.GetDisk()}
 	if place.Disk != "" { // the API has no name for the node's own worker, but commands do
 		place.Worker = cmp.Or(place.Worker, contract.SoleProcess)

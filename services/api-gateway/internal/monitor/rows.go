@@ -12,6 +12,7 @@ import (
 
 	"github.com/smeshery/smeshery/internal/contract"
 	"github.com/smeshery/smeshery/internal/domain/read/activation"
+	"github.com/smeshery/smeshery/internal/domain/tags"
 	"github.com/smeshery/smeshery/internal/farm"
 	"github.com/smeshery/smeshery/internal/farm/inventory"
 	"github.com/smeshery/smeshery/internal/farm/outlook"
@@ -37,6 +38,7 @@ type farmRows struct {
 	steps     []activation.IdentityStep
 	details   []activation.LocalDetails
 	scheduled map[wire.NodeID]activation.IdentitySchedule
+	tags      map[wire.NodeID]tags.Set
 	keyCopies activation.KeyCopies
 	backups   []activation.BackupResult
 	// keys has the identities whose key at least one running activation has.
@@ -81,6 +83,9 @@ func (r *farmRows) readIdentities(ctx context.Context, q store.Querier) (err err
 		return err
 	}
 	if r.scheduled, err = activation.Schedules(ctx, q); err != nil {
+		return err
+	}
+	if r.tags, err = activation.Tags(ctx, q); err != nil {
 		return err
 	}
 	if r.keyCopies, err = activation.CountKeys(ctx, q); err != nil {

@@ -24,7 +24,7 @@ var operatorMethods = []string{
 	pb.NodeService_GetWork_FullMethodName, pb.NodeService_GetCapacity_FullMethodName,
 	pb.ActionService_ImportKey_FullMethodName, pb.ActionService_RetireIdentity_FullMethodName,
 	pb.ActionService_InviteWorker_FullMethodName, pb.ActionService_ListWorkers_FullMethodName,
-	pb.ActionService_ReportGPUShortage_FullMethodName,
+	pb.ActionService_ReportGPUShortage_FullMethodName, pb.ActionService_SetTags_FullMethodName,
 }
 
 // confineOperator rejects other calls with its certificate, such as those that change the node's coinbase.

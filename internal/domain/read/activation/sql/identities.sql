@@ -150,3 +150,7 @@ FROM (
 	UNION ALL
 	SELECT node_id, key_file FROM activation.identity_options) AS named
 GROUP BY name
+
+-- name: names
+SELECT node_id, coalesce(nullif(s.name, ''), o.key_file, '')
+FROM activation.steps AS s FULL JOIN activation.identity_options AS o USING (node_id)

@@ -7,6 +7,7 @@ import (
 
 	"github.com/smeshery/smeshery/internal/domain/backup"
 	"github.com/smeshery/smeshery/internal/domain/keyfile"
+	read "github.com/smeshery/smeshery/internal/domain/read/activation"
 	"github.com/smeshery/smeshery/internal/domain/records"
 	"github.com/smeshery/smeshery/internal/platform/slicesx"
 	"github.com/smeshery/smeshery/internal/platform/store"
@@ -47,6 +48,10 @@ func (t Transfer) Archive(ctx context.Context, files []keyfile.Identity, now tim
 	if err != nil {
 		return nil, fmt.Errorf("read identities: %w", err)
 	}
+	histories, err := read.TagHistories(ctx, t.DB, ids)
+	if err != nil {
+		return nil, fmt.Errorf("read tags: %w", err)
+	}
 	archive := &backup.Archive{Version: backup.Version, Created: now.UTC()}
 	for i, file := range files {
 		row := &rows[i]
@@ -54,6 +59,7 @@ func (t Transfer) Archive(ctx context.Context, files []keyfile.Identity, now tim
 		if err != nil {
 			return nil, fmt.Errorf("identity %s: %w", file.Name, err)
 		}
+		doc.Tags = histories[row.id]
 		if row.coinbase != nil {
 			row.options.Coinbase = address.Text(t.Network.HRP, *row.coinbase)
 		}

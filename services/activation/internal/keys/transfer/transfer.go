@@ -12,6 +12,7 @@ import (
 
 	"github.com/jackc/pgx/v5"
 
+	read "github.com/smeshery/smeshery/internal/domain/read/activation"
 	"github.com/smeshery/smeshery/internal/domain/records"
 	"github.com/smeshery/smeshery/internal/platform/atomicfile"
 	"github.com/smeshery/smeshery/internal/platform/slicesx"
@@ -23,6 +24,7 @@ import (
 	"github.com/smeshery/smeshery/services/activation/internal/db"
 	"github.com/smeshery/smeshery/services/activation/internal/keys/guard"
 	"github.com/smeshery/smeshery/services/activation/internal/keys/journal"
+	"github.com/smeshery/smeshery/services/activation/internal/tagstore"
 )
 
 // Transfer moves identities out of a node and into it. Commands for a stopped node, the API and the key transfers of
@@ -55,6 +57,11 @@ func (t Transfer) Export(ctx context.Context, id wire.NodeID) ([]byte, time.Time
 	if doc.Backup, err = t.readProgressFile(id); err != nil {
 		return nil, time.Time{}, err
 	}
+	histories, err := read.TagHistories(ctx, t.DB, []wire.NodeID{id})
+	if err != nil {
+		return nil, time.Time{}, err
+	}
+	doc.Tags = histories[id]
 	out, err := json.MarshalIndent(doc, "", "  ")
 	return append(out, '\n'), doc.Exported, err
 }
@@ -160,9 +167,12 @@ func (t Transfer) ResumeStoppedNetwork(ctx context.Context, ids ...wire.NodeID) 
 	return store.Query[int](ctx, t.DB, statement("count_listening"), ids).One()
 }
 
-// importTx writes the progress, unless the identity has a challenge here. Rows from before the identity moved away are
-// replaced. The ATXs of a chain are validated before identity workers start.
+// importTx merges the tags, and writes the progress unless the identity has a challenge here. Rows from before the
+// identity moved away are replaced. The ATXs of a chain are validated before identity workers start.
 func importTx(ctx context.Context, tx pgx.Tx, doc *records.Document) error {
+	if err := tagstore.Merge(ctx, tx, doc.Identity, doc.Tags); err != nil {
+		return err
+	}
 	batch := new(pgx.Batch)
 	progress := *cmp.Or(doc.Progress, new(records.Progress))
 	if doc.Progress != nil {

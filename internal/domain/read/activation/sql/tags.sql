@@ -1,0 +1,12 @@
+-- name: current_tags
+SELECT node_id, jsonb_object_agg(key, value)
+FROM (
+	SELECT DISTINCT ON (node_id, key) node_id, key, value
+	FROM activation.tag_changes
+	ORDER BY node_id DESC, key DESC, changed DESC
+) AS last
+WHERE value <> ''
+GROUP BY node_id
+
+-- name: tag_histories
+SELECT node_id, key, value, changed FROM activation.tag_changes WHERE node_id = ANY ($1) ORDER BY changed, key
