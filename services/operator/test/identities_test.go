@@ -54,7 +54,7 @@ func TestIdentities(t *testing.T) {
 		test func(*world)
 	}{
 		{"Set", testSet}, {"BroughtKey", testBroughtKey}, {"Stray", testStray}, {"Mistakes", testMistakes},
-		{"Upgrade", testUpgrade}, {"RestoredLate", testRestoredLate},
+		{"Upgrade", testUpgrade}, {"Customer", testCustomer}, {"RestoredLate", testRestoredLate},
 		{"LostKeys", func(w *world) { testLostKeys(w, leader, a, b) }},
 	} {
 		t.Run(c.name, func(t *testing.T) {

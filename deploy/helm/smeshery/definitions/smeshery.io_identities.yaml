@@ -70,7 +70,7 @@ spec:
     schema:
       openAPIV3Schema:
         description: |-
-          Identity is one smesher: a key in the Secret NAME-key, and PoST data on a StoragePool disk.
+          Identity is one smesher: a key in the Secret NAME-key, and PoST data on a StoragePool disk. Its labels are its tags.
           Deleting the resource retires the identity, keeps the key and the data, and adds the Secret NAME-records.
         properties:
           apiVersion:
@@ -94,8 +94,9 @@ spec:
             description: IdentitySpec is the desired state of an identity.
             properties:
               coinbase:
-                description: The reward address, starting with the next proof. The
-                  default is the node's coinbase.
+                description: |-
+                  The reward address, starting with the next proof. The default is the node's coinbase. A member of an IdentitySet
+                  keeps an address that it was given, and returns to the set's when the field is removed.
                 type: string
               existingKey:
                 description: Wait for the key's Secret, instead of generating a key
@@ -263,6 +264,10 @@ spec:
                 description: The state as shown by the console and the CLI, such as
                   "waiting for PoET".
                 type: string
+              tagsAdopted:
+                description: The resource has received the tags that the node had
+                  for this key. Since then, its labels are the tags.
+                type: boolean
               ticket:
                 description: The value for the annotation that confirms a key transfer,
                   while one is required.

@@ -41,8 +41,9 @@ spec:
     name: v1alpha1
     schema:
       openAPIV3Schema:
-        description: IdentitySet manages the identities NAME-0, NAME-1 and so on.
-          A change to its spec applies to all of them.
+        description: |-
+          IdentitySet manages the identities NAME-0, NAME-1 and so on. A change to its spec applies to all of them,
+          except that a member keeps a coinbase of its own.
         properties:
           apiVersion:
             description: |-
@@ -65,8 +66,9 @@ spec:
             description: IdentitySetSpec is the spec of each identity, and their number.
             properties:
               coinbase:
-                description: The reward address, starting with the next proof. The
-                  default is the node's coinbase.
+                description: |-
+                  The reward address, starting with the next proof. The default is the node's coinbase. A member of an IdentitySet
+                  keeps an address that it was given, and returns to the set's when the field is removed.
                 type: string
               existingKey:
                 description: Wait for the key's Secret, instead of generating a key

@@ -8,7 +8,7 @@ import (
 	pb "github.com/smeshery/smeshery/api/smeshery/v1"
 )
 
-// Identity is one smesher: a key in the Secret NAME-key, and PoST data on a StoragePool disk.
+// Identity is one smesher: a key in the Secret NAME-key, and PoST data on a StoragePool disk. Its labels are its tags.
 // Deleting the resource retires the identity, keeps the key and the data, and adds the Secret NAME-records.
 //
 // +kubebuilder:object:root=true
@@ -56,7 +56,8 @@ type IdentitySpec struct {
 	// requires confirmation. An existing key without units waits for its data, and gets no new data.
 	// +kubebuilder:validation:Minimum=1
 	Units int32 `json:"units,omitempty"`
-	// The reward address, starting with the next proof. The default is the node's coinbase.
+	// The reward address, starting with the next proof. The default is the node's coinbase. A member of an IdentitySet
+	// keeps an address that it was given, and returns to the set's when the field is removed.
 	Coinbase string `json:"coinbase,omitempty"`
 	// Wait for the key's Secret, instead of generating a key if there is none.
 	ExistingKey bool `json:"existingKey,omitempty"`
@@ -94,6 +95,8 @@ type IdentityStatus struct {
 	Ticket string `json:"ticket,omitempty"`
 	// The UID and version of the Secret from which the key was imported.
 	CheckedSecret string `json:"checkedSecret,omitempty"`
+	// The resource has received the tags that the node had for this key. Since then, its labels are the tags.
+	TagsAdopted bool `json:"tagsAdopted,omitempty"`
 	// The share of the labels that have been written.
 	Initialized string `json:"initialized,omitempty"`
 	// The current initialization speed.

@@ -2,7 +2,8 @@ package v1alpha1
 
 import metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
-// IdentitySet manages the identities NAME-0, NAME-1 and so on. A change to its spec applies to all of them.
+// IdentitySet manages the identities NAME-0, NAME-1 and so on. A change to its spec applies to all of them,
+// except that a member keeps a coinbase of its own.
 //
 // +kubebuilder:object:root=true
 // +kubebuilder:subresource:status

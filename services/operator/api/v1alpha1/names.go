@@ -40,6 +40,10 @@ const MovedTo = "smeshery.io/moved-to"
 // the spec loses: labels, or an epoch. The operator removes it when the change is made.
 const Confirm = "smeshery.io/confirm"
 
+// SetCoinbase is an annotation of a member of an IdentitySet. It has the coinbase that the set has given to the member.
+// Any other coinbase is the member's own.
+const SetCoinbase = "smeshery.io/set-coinbase"
+
 // Entries of an identity's Secrets.
 const (
 	KeyEntry     = "key"

@@ -47,7 +47,8 @@ func Register(m manager.Manager, c *cluster.Client, n *node.Node, secret keyfile
 	}
 	return builder.ControllerManagedBy(m).
 		For(&api.Identity{}, builder.WithPredicates(predicate.Or[client.Object](
-			predicate.GenerationChangedPredicate{}, predicate.AnnotationChangedPredicate{}))).
+			predicate.GenerationChangedPredicate{}, predicate.AnnotationChangedPredicate{},
+			predicate.LabelChangedPredicate{}))).
 		WatchesMetadata(&corev1.Secret{}, byLabel, notCreated).
 		WatchesRawSource(source.Channel(changes, &handler.EnqueueRequestForObject{})).
 		WithOptions(controller.Options{MaxConcurrentReconciles: 16}).
@@ -92,7 +93,7 @@ func (r *reconciler) Reconcile(ctx context.Context, request reconcile.Request) (
 	return r.maintain(ctx, identity, snapshot)
 }
 
-// maintain imports the key with its options, and writes the status.
+// maintain imports the key with its options and tags, and writes the status.
 func (r *reconciler) maintain(ctx context.Context, i *api.Identity, s *node.Snapshot) (reconcile.Result, error) {
 	row := s.Identities[i.Status.ID]
 	change := changeOf(i, &row, s.Status.GetSchedules())
@@ -102,13 +103,18 @@ func (r *reconciler) maintain(ctx context.Context, i *api.Identity, s *node.Snap
 			return reconcile.Result{}, err
 		}
 	}
+	hasTags, err := r.adoptTags(ctx, i, &row)
+	if err != nil {
+		return reconcile.Result{}, err
+	}
 	old := i.DeepCopy()
+	i.Status.TagsAdopted = hasTags
 	problem := r.importKey(ctx, i, s, &change)
 	cluster.Set(i, &i.Status.Conditions, api.KeyImported, problem)
 	row = s.Identities[i.Status.ID] // the import may have set the id
 	copyNodeStatus(&i.Status, &row)
 	if problem == nil {
-		problem = cmp.Or(nodeProblem(&row), change.problem(i), r.labelKeySecret(ctx, i))
+		problem = cmp.Or(nodeProblem(&row), change.problem(i), r.labelKeySecret(ctx, i), syncTags(ctx, i, s))
 	}
 	result, err := r.Save(ctx, old, i, &i.Status.Conditions, problem)
 	saved := i.ResourceVersion != old.ResourceVersion

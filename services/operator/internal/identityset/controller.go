@@ -5,8 +5,10 @@ import (
 	"context"
 	"maps"
 	"slices"
+	"strings"
 	"time"
 
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/controller-runtime/pkg/builder"
@@ -115,15 +117,38 @@ func (r *reconciler) scale(
 func (r *reconciler) update(
 	ctx context.Context, batch *cluster.Batch, set *api.IdentitySet, i *api.Identity, spec api.IdentitySpec,
 ) {
-	if i.Spec == spec && len(i.OwnerReferences) > 0 {
+	given := spec.Coinbase
+	if hasOwnCoinbase(i, given) {
+		spec.Coinbase, given = i.Spec.Coinbase, ""
+	}
+	recorded, isRecorded := i.Annotations[api.SetCoinbase]
+	if i.Spec == spec && len(i.OwnerReferences) > 0 && isRecorded && recorded == given {
 		return
 	}
 	batch.Go(func() error {
 		changed := i.DeepCopy()
 		changed.Spec = spec
 		changed.OwnerReferences = owners(set)
-		return client.IgnoreNotFound(r.Patch(ctx, changed, client.MergeFrom(i)))
+		metav1.SetMetaDataAnnotation(&changed.ObjectMeta, api.SetCoinbase, given)
+		// The member may just have received its own coinbase. After a conflict, the next pass sees that.
+		err := r.Patch(ctx, changed, client.MergeFromWithOptions(i, client.MergeFromWithOptimisticLock{}))
+		if apierrors.IsConflict(err) {
+			return nil
+		}
+		return client.IgnoreNotFound(err)
 	})
+}
+
+// hasOwnCoinbase reports whether a member has a coinbase that is not from its set.
+func hasOwnCoinbase(i *api.Identity, ofSet string) bool {
+	given, isRecorded := i.Annotations[api.SetCoinbase]
+	if !isRecorded && len(i.OwnerReferences) > 0 { // members from before that annotation all have their set's
+		return false
+	}
+	if !isRecorded {
+		given = ofSet
+	}
+	return i.Spec.Coinbase != "" && !strings.EqualFold(i.Spec.Coinbase, given)
 }
 
 func owners(set *api.IdentitySet) []metav1.OwnerReference {
@@ -143,6 +168,7 @@ func (r *reconciler) create(ctx context.Context, set *api.IdentitySet, name stri
 	i := &api.Identity{
 		ObjectMeta: metav1.ObjectMeta{
 			Namespace: set.Namespace, Name: name, Labels: map[string]string{api.LabelSet: set.Name},
+			Annotations:     map[string]string{api.SetCoinbase: spec.Coinbase},
 			OwnerReferences: owners(set), Finalizers: []string{api.Finalizer},
 		},
 		Spec: spec,

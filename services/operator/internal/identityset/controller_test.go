@@ -23,3 +23,28 @@ func TestSum_NamesTheFirstProblem(t *testing.T) {
 	require.EqualError(t, summarizeMembers(new(api.IdentitySet), members),
 		"3 of 3 identities are not ready; b: DataUnavailable")
 }
+
+func TestHasOwnCoinbase(t *testing.T) {
+	const ofSet = "new"
+	for name, c := range map[string]struct {
+		coinbase        string
+		annotations     map[string]string
+		isOrphan, isOwn bool
+	}{
+		"patched":                 {"own", map[string]string{api.SetCoinbase: "new"}, false, true},
+		"set has changed":         {"old", map[string]string{api.SetCoinbase: "old"}, false, false},
+		"own, and now the set's":  {"new", map[string]string{api.SetCoinbase: ""}, false, true},
+		"removed":                 {"", map[string]string{api.SetCoinbase: ""}, false, false},
+		"from release 0.4.0":      {"old", nil, false, false},
+		"restored":                {"NEW", nil, true, false},
+		"restored with its own":   {"own", nil, true, true},
+		"orphan of a deleted set": {"old", map[string]string{api.SetCoinbase: "old"}, true, false},
+	} {
+		member := &api.Identity{Spec: api.IdentitySpec{Coinbase: c.coinbase}}
+		member.Annotations = c.annotations
+		if !c.isOrphan {
+			member.OwnerReferences = owners(new(api.IdentitySet))
+		}
+		require.Equal(t, c.isOwn, hasOwnCoinbase(member, ofSet), name)
+	}
+}

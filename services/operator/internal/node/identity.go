@@ -7,6 +7,7 @@ import (
 	"google.golang.org/protobuf/types/known/timestamppb"
 
 	pb "github.com/smeshery/smeshery/api/smeshery/v1"
+	"github.com/smeshery/smeshery/internal/domain/tags"
 )
 
 // PostInit is the kind of the task that initializes PoST data.
@@ -19,6 +20,8 @@ type Identity struct {
 	Name string
 	// Options is shared by snapshots, so it must not be changed.
 	Options *pb.IdentityOptions
+	// Tags is the text of a tags.Set.
+	Tags string
 	// Loaded is set if every running activation has the key.
 	Loaded bool
 
@@ -92,6 +95,7 @@ func identityOf(name string, i *pb.Identity, last Progress, now time.Time) Ident
 	out := Identity{
 		Name:     name,
 		Options:  i.Options,
+		Tags:     tags.Set(i.Tags).String(),
 		Loaded:   i.ReplicasWithoutKey == 0,
 		State:    i.State,
 		Deadline: timeOf(i.NextDeadline.GetTime()),
