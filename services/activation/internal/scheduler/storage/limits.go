@@ -57,7 +57,8 @@ func (ctl *Controller) admit(ctx context.Context, r *announcement) (isCutShort b
 	name := r.Worker.Name
 	used, err := store.Query[usage](ctx, ctl.db, statement("worker_usage"), pgx.StrictNamedArgs{
 		"place_prefix": name + ":", "disk": r.Disk, "place": r.Place, "worker": r.Worker.Process(),
-		"pending": r.Pending, "has_keyless": slices.ContainsFunc(ids, func(id wire.NodeID) bool { return !known[id] }),
+		"announced": len(ids), "pending": r.Pending,
+		"has_keyless": slices.ContainsFunc(ids, func(id wire.NodeID) bool { return !known[id] }),
 	}).One()
 	switch {
 	case err != nil:

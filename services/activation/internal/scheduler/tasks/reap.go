@@ -32,26 +32,32 @@ func (q *Queue) pauseWith(open []openTasks) time.Duration {
 	return min(contract.ScanInterval(q.busyPause(), waiting), q.cfg.WorkerTimeout)
 }
 
-// reap calls Reap until ctx ends. While no task is open, most rounds only check that.
+// reap calls Reap until ctx ends. Most rounds look only at the open tasks, or only check that there are none.
 func (q *Queue) reap(ctx context.Context) {
-	const maxIdleRounds = 25 // old tasks must still be deleted
+	const shortRounds = 25
 	pause := q.busyPause()
-	skippable := 0
+	left := 0
 	for q.cfg.Timer.Sleep(ctx, pause) == nil {
-		if skippable > 0 && q.staysIdle(ctx) {
-			skippable--
+		run := q.reapOpenTasks
+		left--
+		if left < 0 {
+			run, left = q.Reap, shortRounds
+		} else if q.staysIdle(ctx) {
 			continue
 		}
-		pause, skippable = q.busyPause(), 0
+		pause = q.busyPause()
 		clockIsWrong := q.cfg.Paused != nil && q.cfg.Paused()
 		if clockIsWrong {
+			left = 0
 			continue
 		}
-		err := q.Reap(ctx)
+		err := run(ctx)
 		health.Report(ctx, q.log, "requeueing expired tasks", err)
-		if err == nil {
-			pause, skippable = q.pauseWith(*q.open.Load()), maxIdleRounds
+		if err != nil {
+			left = 0
+			continue
 		}
+		pause = q.pauseWith(*q.open.Load())
 	}
 }
 
@@ -61,10 +67,17 @@ func (q *Queue) staysIdle(ctx context.Context) bool {
 }
 
 // Reap does what no request triggers: it fails tasks that have become useless, notifies workers of tasks that have
-// become due, deletes old tasks, and updates the gauges.
+// become due, updates the gauges, and deletes old tasks.
 func (q *Queue) Reap(ctx context.Context) error {
+	if err := q.reapOpenTasks(ctx); err != nil {
+		return err
+	}
+	return q.deleteOldTasks(ctx)
+}
+
+func (q *Queue) reapOpenTasks(ctx context.Context) error {
 	steps := []func(context.Context) error{
-		q.failLateTasks, q.failInitsWithWrongCommitment, q.offerDueTasks, q.deleteOldTasks, q.updateGauges,
+		q.failLateTasks, q.failInitsWithWrongCommitment, q.offerDueTasks, q.updateGauges,
 	}
 	for _, step := range steps {
 		if err := step(ctx); err != nil {

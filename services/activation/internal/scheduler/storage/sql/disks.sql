@@ -200,8 +200,8 @@ WHERE EXISTS (SELECT FROM ended)
 	AND node_id IN (SELECT node_id FROM moved)
 
 -- name: worker_usage
--- What a storage worker has in the inventory, beside the rows that its announcement replaces. The counts that only
--- limit copies without a key are expensive, and are 0 unless it has such a copy.
+-- What a storage worker has in the inventory, beside the rows that its announcement replaces. Counting copies is
+-- expensive. So they are 0 unless the disk gets more of them, or has one without a key.
 WITH other_disks AS (
 	SELECT name, place, worker, present
 	FROM disks
@@ -220,7 +220,10 @@ SELECT EXISTS (SELECT FROM disks WHERE (name, place) = (@disk, @place)) AS has_d
 			AND d.present
 			AND w.seen > clock.clock_timestamp() - interval '12 s') AS name_in_use,
 	(SELECT count(*) FROM other_disks) AS disks,
-	(SELECT count(*) FROM other_copies) AS copies,
+	(SELECT count(*) FROM other_copies
+		WHERE @has_keyless::boolean OR @announced::bigint > (
+			SELECT count(*) FROM copies
+			WHERE (disk, place) = (@disk, @place) AND node_id <> ALL (coalesce(@pending::bytea[], '{}')))) AS copies,
 	(SELECT count(*)
 		FROM (
 			SELECT node_id FROM other_copies AS c

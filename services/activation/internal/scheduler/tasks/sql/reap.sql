@@ -66,7 +66,8 @@ WITH heartbeats AS (
 DELETE FROM tasks
 WHERE state IN ('completed', 'failed', 'cancelled')
 	AND kind <> ALL (@kept_kinds::text[])
-	AND ended_at < clock.clock_timestamp() - @retention_ms::bigint * interval '1 millisecond'
+	-- Unlike clock_timestamp(), this function can be compared in an index.
+	AND ended_at < clock.statement_timestamp() - @retention_ms::bigint * interval '1 millisecond'
 	AND deadline < clock.clock_timestamp()
 	-- A move must remember the workers that have failed its trial proof, or they could hold it up again.
 	AND NOT (kind = 'PostProve' AND state = 'failed' AND target_disk IS NOT NULL AND EXISTS (
