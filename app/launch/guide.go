@@ -194,7 +194,9 @@ func (g *guide) secondMachine() {
 	bootnode := len(s.Bootnodes) - 1
 	g.step("The machine "+s.SecondHost+" needs only its own keys and the bootstrap key. Pack its files:",
 		"(umask 077 && tar -C "+shell.Path(g.from)+" -cf second-host.tar", strings.Join(g.secondFiles(), " ")+")")
-	g.step("Unpack them there, in a directory with the same path, and start the second node with services:",
+	g.step("Move that archive there, leaving no copy, and unpack it:",
+		fmt.Sprintf("mkdir -p %s && tar -C %[1]s -xf second-host.tar && rm second-host.tar", shell.Path(g.from)))
+	g.step("Start the second node with services there. It finds the bootstrap key beside its other keys:",
 		g.run(SecondPoET, bootnode)+smeshingFlags, "--p2p-key-file "+shell.Path(BootnodeKey(g.from, bootnode)),
 		g.poetFlags(len(s.PoETs)-1), "--bootstrap-listener "+listener(s.mirrors[0], bootstrapPort))
 }

@@ -121,7 +121,7 @@ func TestGuide_PacksOnlyWhatTheSecondHostUses(t *testing.T) {
 	o.Services = Services{Host: "a.example", SecondHost: "b.example", Certifier: true}
 	n, _ := create(t, o)
 	_, steps, _ := strings.Cut(n.Guide("."), "Pack its files:")
-	pack, start, _ := strings.Cut(steps, "Unpack them")
+	pack, start, _ := strings.Cut(steps, "Move that archive")
 	start, _, _ = strings.Cut(start, "A member joins")
 	path := regexp.MustCompile(`[\w/-]+\.(?:key|json|pub)\b`)
 	require.Subset(t, path.FindAllString(pack, -1), path.FindAllString(start, -1))

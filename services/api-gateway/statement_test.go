@@ -13,6 +13,7 @@ import (
 
 	pb "github.com/smeshery/smeshery/api/smeshery/v1"
 	"github.com/smeshery/smeshery/internal/domain/settings"
+	"github.com/smeshery/smeshery/pkg/address"
 	"github.com/smeshery/smeshery/pkg/wire"
 )
 
@@ -83,6 +84,14 @@ func TestStatement_GivesEachRewardToTheOwnerAtItsTime(t *testing.T) {
 		require.Equal(t, c.want, lines, "%s of %s", c.by, c.identities)
 	}
 
+	v.write(t, "state", `UPDATE rewards SET coinbase = decode(repeat('00', 23) || '01', 'hex')
+		WHERE node_id = sha256('b.key') AND layer > 13`)
+	lines, err := v.statement(&pb.ExportStatementRequest{
+		GroupBy: []string{"customer"}, Coinbase: address.Text(v.Seed.Network().HRP, wire.Address{23: 1}),
+	})
+	require.NoError(t, err)
+	require.Equal(t, []string{"acme 0-15: 20 from 2 of [b.key]"}, lines)
+
 	stream, err := pb.NewNodeServiceClient(v.conn).ExportRewards(t.Context(),
 		&pb.ExportRewardsRequest{Identities: []string{"customer=bolt"}})
 	require.NoError(t, err)
@@ -93,10 +102,13 @@ func TestStatement_GivesEachRewardToTheOwnerAtItsTime(t *testing.T) {
 
 	for code, requests := range map[codes.Code][]*pb.ExportStatementRequest{
 		codes.FailedPrecondition: {{ToLayer: new(uint32(16))}},
-		codes.NotFound:           {{Identities: []string{"customer=acne"}}, {Identities: []string{"d*"}}},
+		codes.NotFound: {
+			{Identities: []string{"customer=acne"}}, {Identities: []string{"d*"}},
+			{Identities: []string{"custmer!=acme"}}, {GroupBy: []string{"custmer"}},
+		},
 		codes.InvalidArgument: {
 			{GroupBy: []string{"a b"}}, {GroupBy: []string{"epoch", "epoch"}}, {GroupBy: strings.Fields("a b c d e")},
-			{Identities: []string{"a b=c"}},
+			{Identities: []string{"a b=c"}}, {GroupBy: []string{""}}, {Coinbase: "sm1"},
 		},
 	} {
 		for _, request := range requests {
@@ -114,7 +126,7 @@ func TestListIdentities_TakesSelectors(t *testing.T) {
 		"a.key":       {Query: "customer=bolt"},
 		"a.key b.key": {Query: "[ab].key"},
 		"b.key c.key": {Identities: []string{"customer=acme", "rack=7", "rack=8"}},
-		"c.key":       {Query: "customer=,rack!=", Identities: []string{"*"}},
+		"c.key":       {Query: "customer=, rack!=", Identities: []string{"*"}},
 		"":            {Query: "customer=Bolt"},
 	} {
 		list, err := client.ListIdentities(t.Context(), request)
@@ -130,6 +142,8 @@ func TestListIdentities_TakesSelectors(t *testing.T) {
 	require.Equal(t, map[string]string{"customer": "acme", "epoch": "x"}, history.Identity.Tags)
 	_, err = client.GetIdentity(t.Context(), &pb.GetIdentityRequest{Identity: "customer=*"})
 	require.ErrorContains(t, err, "matches 2 identities")
+	_, err = client.GetIdentity(t.Context(), &pb.GetIdentityRequest{Identity: "custmer!=acme"})
+	require.ErrorContains(t, err, `a tag with the key "custmer"`)
 }
 
 func TestConsole_ShowsAndExportsAStatement(t *testing.T) {

@@ -5514,7 +5514,9 @@ type ExportStatementRequest struct {
 	ToLayer    *uint32  `protobuf:"varint,3,opt,name=to_layer,json=toLayer,proto3,oneof" json:"to_layer,omitempty"`
 	// At most four of: epoch, identity, coinbase, and the keys of tags. tag:epoch is the tag with that key. A reward counts
 	// for the tags that its identity had at the start of its layer. Without groups, there is one row.
-	GroupBy       []string `protobuf:"bytes,4,rep,name=group_by,json=groupBy,proto3" json:"group_by,omitempty"`
+	GroupBy []string `protobuf:"bytes,4,rep,name=group_by,json=groupBy,proto3" json:"group_by,omitempty"`
+	// Only the rewards that went to this address. Unlike in ExportRewardsRequest, it adds none of other nodes.
+	Coinbase      string `protobuf:"bytes,5,opt,name=coinbase,proto3" json:"coinbase,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -5575,6 +5577,13 @@ func (x *ExportStatementRequest) GetGroupBy() []string {
 		return x.GroupBy
 	}
 	return nil
+}
+
+func (x *ExportStatementRequest) GetCoinbase() string {
+	if x != nil {
+		return x.Coinbase
+	}
+	return ""
 }
 
 // Statement is a part of a statement. Each reward is in exactly one row, and a group without rewards has no row.
@@ -6454,7 +6463,7 @@ const file_smeshery_v1_node_proto_rawDesc = "" +
 	"\bidentity\x18\x04 \x01(\tR\bidentity\x12\x1a\n" +
 	"\bcoinbase\x18\x05 \x01(\tR\bcoinbase\x12\x16\n" +
 	"\x06amount\x18\x06 \x01(\x04R\x06amount\x12\x18\n" +
-	"\asubsidy\x18\a \x01(\x04R\asubsidy\"\x9f\x01\n" +
+	"\asubsidy\x18\a \x01(\x04R\asubsidy\"\xbb\x01\n" +
 	"\x16ExportStatementRequest\x12\x1e\n" +
 	"\n" +
 	"identities\x18\x01 \x03(\tR\n" +
@@ -6462,7 +6471,8 @@ const file_smeshery_v1_node_proto_rawDesc = "" +
 	"\n" +
 	"from_layer\x18\x02 \x01(\rR\tfromLayer\x12\x1e\n" +
 	"\bto_layer\x18\x03 \x01(\rH\x00R\atoLayer\x88\x01\x01\x12\x19\n" +
-	"\bgroup_by\x18\x04 \x03(\tR\agroupByB\v\n" +
+	"\bgroup_by\x18\x04 \x03(\tR\agroupBy\x12\x1a\n" +
+	"\bcoinbase\x18\x05 \x01(\tR\bcoinbaseB\v\n" +
 	"\t_to_layer\":\n" +
 	"\tStatement\x12-\n" +
 	"\x04rows\x18\x01 \x03(\v2\x19.smeshery.v1.StatementRowR\x04rows\"\xcc\x01\n" +

@@ -59,6 +59,9 @@ files are written to the data directory for its next start.`).withJSON()
 	f.set.StringVar(&request.Schedule, "schedule", "", "running node: PoET schedule `name`, or auto")
 	f.set.Func("tags", "running node: `tags` such as customer=acme,rack=7", func(text string) error {
 		given, err := tags.Parse(text)
+		if err == nil && len(tags.Set{}.With(given)) < len(given) {
+			return errors.New("expected a value for each key")
+		}
 		request.Tags = tags.Set(request.Tags).With(given)
 		return err
 	})

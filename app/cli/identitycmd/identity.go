@@ -19,6 +19,7 @@ import (
 	"github.com/smeshery/smeshery/app/cli/terminal"
 	"github.com/smeshery/smeshery/app/config"
 	"github.com/smeshery/smeshery/internal/domain/keyfile"
+	"github.com/smeshery/smeshery/internal/domain/tags"
 )
 
 // New returns the command identity.
@@ -90,10 +91,12 @@ func findKey(dir, name string) (keyfile.Identity, error) {
 		return found[i], nil
 	}
 	found = slices.DeleteFunc(found, func(k keyfile.Identity) bool { return !hasID(k, name) })
-	switch len(found) {
-	case 0:
+	switch {
+	case len(found) == 0 && (tags.IsSelector(name) || keyfile.IsPattern(name)):
+		return keyfile.Identity{}, fmt.Errorf("%.80q needs a running node; otherwise use a name or an id", name)
+	case len(found) == 0:
 		return keyfile.Identity{}, fmt.Errorf("identity %s not found in %s", name, filepath.Join(dir, keyfile.Dir))
-	case 1:
+	case len(found) == 1:
 		return found[0], nil
 	default:
 		return keyfile.Identity{}, fmt.Errorf("several identities have an id like %s; use the key file name", name)

@@ -17,7 +17,11 @@ func identityTag(ui *terminal.UI) *cobra.Command {
 		func(ctx context.Context, client pb.ActionServiceClient, args []string) (*pb.Action, error) {
 			changes, err := tags.Parse(args[0])
 			if err != nil {
-				return nil, command.Usage(err)
+				return nil, command.Usagef("the tags come first, and then the identities: %v", err)
+			}
+			if len(args) > 2 && tags.IsSelector(args[1]) { // as in kubectl label, it may be meant as a second tag
+				return nil, command.Usagef("%.80q could be a tag or a selector; join tags with commas, "+
+					"and give a selector of tags alone or after the names", args[1])
 			}
 			return client.SetTags(ctx, &pb.SetTagsRequest{Identities: args[1:], Tags: changes})
 		})

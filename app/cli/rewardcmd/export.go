@@ -23,8 +23,7 @@ identities. With -o json, each row is a line of JSON with amounts in smidge.` + 
 // export has the flags of reward export.
 type export struct {
 	*query
-	client   *nodeapi.Client
-	coinbase string
+	client *nodeapi.Client
 	// header is printed with the first page, so that a refusal prints nothing. It is nil after that.
 	header []string
 }
@@ -37,16 +36,14 @@ func rewardExport(ui *terminal.UI) *cobra.Command {
 	e := &export{client: nodeapi.ClientFor(ui, c), query: newQuery(set)}
 	set.BoolVar(&e.client.AsJSON, "json", false, "print each row as a line of JSON")
 	set.StringVar(&e.coinbase, "coinbase", "",
-		"export all rewards for this `address`, including those earned by other nodes")
+		"export all rewards for this `address`, including those earned by other nodes; "+
+			"with --by, only the selected rewards that went to it")
 	return command.WithArgs(c, 0, command.Many, func(ctx context.Context, identities []string) error {
 		run := e.printRewards
-		switch {
-		case e.coinbase != "" && len(identities) > 0:
-			return command.Usagef("expected either identities or --coinbase")
-		case e.coinbase != "" && len(e.groupBy) > 0:
-			return command.Usagef("--by cannot be combined with --coinbase; add coinbase to the groups instead")
-		case len(e.groupBy) > 0:
+		if len(e.groupBy) > 0 {
 			run = e.printStatement
+		} else if e.coinbase != "" && len(identities) > 0 {
+			return command.Usagef("expected either identities or --coinbase")
 		}
 		return e.client.Stream(ctx, func(ctx context.Context, conn *grpc.ClientConn) error {
 			return run(ctx, pb.NewNodeServiceClient(conn), identities)

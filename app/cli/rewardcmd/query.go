@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"strings"
 
 	"github.com/spf13/pflag"
 	"google.golang.org/grpc"
@@ -32,13 +33,19 @@ range is inclusive, so --to with a day includes that whole day.`
 type query struct {
 	from, to point
 	groupBy  []string
+	coinbase string
 }
 
 func newQuery(set *pflag.FlagSet) *query {
 	q := new(query)
 	set.Func("from", "start `POINT`; default is the beginning of the node's history", q.from.parse)
 	set.Func("to", "end `POINT`; default is the last final layer", q.to.parse)
-	set.StringSliceVar(&q.groupBy, "by", nil, "add up by these `groups`, such as customer,epoch")
+	set.Func("by", "add up by these `groups`, such as customer,epoch", func(text string) error {
+		for group := range strings.SplitSeq(text, ",") { // the node refuses an empty one
+			q.groupBy = append(q.groupBy, strings.TrimSpace(group))
+		}
+		return nil
+	})
 	return q
 }
 
@@ -54,7 +61,7 @@ func (q *query) layers(ctx context.Context, node pb.NodeServiceClient) (from uin
 func (q *query) statement(
 	ctx context.Context, node pb.NodeServiceClient, identities []string, use func(*pb.Statement) error,
 ) (err error) {
-	request := &pb.ExportStatementRequest{Identities: identities, GroupBy: q.groupBy}
+	request := &pb.ExportStatementRequest{Identities: identities, GroupBy: q.groupBy, Coinbase: q.coinbase}
 	if request.FromLayer, request.ToLayer, err = q.layers(ctx, node); err != nil {
 		return err
 	}

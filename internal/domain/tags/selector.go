@@ -30,7 +30,7 @@ func ParseSelector(text string) (Selector, error) {
 		key, pattern, isPair := strings.Cut(strings.TrimSpace(term), "=")
 		pattern = strings.TrimPrefix(pattern, "=") // kubectl also accepts ==
 		if _, err := path.Match(pattern, ""); err != nil || !isPair {
-			return nil, fmt.Errorf("%w selector %.80q: expected KEY=VALUE or KEY!=VALUE", ErrInvalid, term)
+			return nil, fmt.Errorf("%w selector %.80q: expected KEY=VALUE or KEY!=VALUE", ErrInvalid, text)
 		}
 		key, isNegated := strings.CutSuffix(key, "!")
 		if err := CheckKey(key); err != nil {
@@ -44,6 +44,14 @@ func ParseSelector(text string) (Selector, error) {
 // Matches reports whether a set meets all conditions.
 func (s Selector) Matches(set Set) bool {
 	return !slices.ContainsFunc(s, func(c condition) bool { return c.matches(set[c.key]) == c.isNegated })
+}
+
+// Keys returns the key of each condition.
+func (s Selector) Keys() (keys []string) {
+	for _, c := range s {
+		keys = append(keys, c.key)
+	}
+	return keys
 }
 
 // String returns the text that ParseSelector reads.

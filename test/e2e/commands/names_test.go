@@ -57,9 +57,16 @@ func TestPrintedNames_AreAcceptedAndCompleted(t *testing.T) {
 		cli.Run("identity", "move", id, "--cancel", "--dry-run")
 		cli.Run("reward", "set-coinbase", coinbase, id)
 		cli.Run("reward", "export", id)
+		cli.Run("identity", "tag", "customer=acme", id)
 		require.Contains(t, cli.Refused("identity", "initialize", id), "it is complete")
 	}
 	cli.Run("reward", "export", "--coinbase", coinbase)
+	cli.Run("reward", "set-coinbase", coinbase, "customer=acme", "local*")
+	cli.Run("reward", "summary", "customer=acme", "--by", "customer, epoch")
+	require.Contains(t, cli.Run("reward", "export", "--coinbase", coinbase, "--by", "customer"), "customer,from_layer")
+	require.Contains(t, cli.Run("identity", "info", "customer=acme"), "customer=acme")
+	require.Contains(t, cli.Refused("identity", "tag", "customer=bolt", "rack=7", "local"), "a tag or a selector")
+	require.Contains(t, cli.Run("identity", "tag", "customer=", "customer=acme"), "Remove the tags customer from")
 
 	disk := cell(cli.InTerminal("disk", "list"), 0)
 	worker := cell(cli.InTerminal("worker", "list"), 0)

@@ -13,6 +13,11 @@ func Tags(ctx context.Context, q store.Querier) (map[wire.NodeID]tags.Set, error
 	return store.Map[wire.NodeID, tags.Set](ctx, q, statement("current_tags"))
 }
 
+// TagKeys reads the keys of all tags that identities have ever had.
+func TagKeys(ctx context.Context, q store.Querier) (map[string]bool, error) {
+	return store.Set[string](ctx, q, statement("tag_keys"))
+}
+
 // TagHistories reads all changes of the tags of some identities.
 func TagHistories(ctx context.Context, q store.Querier, ids []wire.NodeID) (map[wire.NodeID]tags.History, error) {
 	type row struct {

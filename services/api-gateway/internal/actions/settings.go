@@ -14,6 +14,7 @@ import (
 
 	pb "github.com/smeshery/smeshery/api/smeshery/v1"
 	"github.com/smeshery/smeshery/internal/contract"
+	"github.com/smeshery/smeshery/internal/domain/read/activation"
 	"github.com/smeshery/smeshery/internal/platform/bus"
 	"github.com/smeshery/smeshery/pkg/address"
 	"github.com/smeshery/smeshery/pkg/wire"
@@ -62,11 +63,35 @@ func (s *Server) SetCoinbase(ctx context.Context, r *pb.SetCoinbaseRequest) (*pb
 	if err != nil {
 		return nil, err
 	}
+	if identities, err = withKeys(identities); err != nil {
+		return nil, err
+	}
 	description := fmt.Sprintf("Set the coinbase of %s to %s", describeSelection(identities, selectors),
 		cmp.Or(r.Coinbase, "the node's"))
 	return s.runAndRefresh(ctx, description, func(ctx context.Context) error {
 		return s.configureAll(ctx, identities, func(_ int, o *contract.IdentityOptions) { o.Coinbase = coinbase })
 	})
+}
+
+// withKeys leaves the retired identities out of a selection of several, because they keep their names and tags. It
+// refuses one whose key is missing, at which a change would stop halfway.
+func withKeys(selected []*activation.IdentityStep) ([]*activation.IdentityStep, error) {
+	if len(selected) == 1 {
+		return selected, nil
+	}
+	var present []*activation.IdentityStep
+	for _, identity := range selected {
+		if identity.Step == activation.StepNoKey {
+			return nil, refused("nothing was changed, because the node lacks the key of %s", identity.Name)
+		}
+		if identity.Step != activation.StepRetired {
+			present = append(present, identity)
+		}
+	}
+	if len(present) == 0 {
+		return nil, refused("nothing was changed, because all these identities are retired")
+	}
+	return present, nil
 }
 
 // parseCoinbase returns nil for the empty text.

@@ -3,6 +3,9 @@ package actions
 import (
 	"context"
 	"fmt"
+	"maps"
+	"slices"
+	"strings"
 
 	pb "github.com/smeshery/smeshery/api/smeshery/v1"
 	"github.com/smeshery/smeshery/internal/contract"
@@ -38,6 +41,10 @@ func (s *Server) SetTags(ctx context.Context, r *pb.SetTagsRequest) (*pb.Action,
 		}
 	}
 	description := fmt.Sprintf("Tag %s with %.500s", describeSelection(identities, r.Identities), changes)
+	if len(tags.Set{}.With(changes)) == 0 {
+		description = fmt.Sprintf("Remove the tags %.500s from %s",
+			strings.Join(slices.Sorted(maps.Keys(changes)), ", "), describeSelection(identities, r.Identities))
+	}
 	return s.runAudited(ctx, description,
 		send(s, contract.SetTags(), contract.SetTagsRequest{Nodes: idsOf(identities), Tags: changes}))
 }

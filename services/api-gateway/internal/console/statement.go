@@ -11,6 +11,7 @@ import (
 
 	pb "github.com/smeshery/smeshery/api/smeshery/v1"
 	"github.com/smeshery/smeshery/internal/platform/slicesx"
+	"github.com/smeshery/smeshery/services/api-gateway/internal/statement"
 )
 
 const (
@@ -25,7 +26,7 @@ const (
 type statementView struct {
 	// By, Identities, From and To are the values of the form.
 	By, Identities, From, To string
-	// Keys are those of the tags in use.
+	// Keys are the groups for the tags in use.
 	Keys    []string
 	GroupBy []string
 	Rows    []*pb.StatementRow
@@ -73,7 +74,9 @@ func (c *Console) statement(ctx context.Context, r *request) (any, error) {
 	for _, identity := range all {
 		maps.Copy(keys, identity.Tags)
 	}
-	v.Keys = slices.Sorted(maps.Keys(keys))
+	for _, key := range slices.Sorted(maps.Keys(keys)) {
+		v.Keys = append(v.Keys, statement.GroupOf(key))
+	}
 	return v, c.Monitor.Statement(ctx, in, func(part *pb.Statement) error {
 		for _, row := range part.Rows {
 			v.AllRows++

@@ -68,6 +68,16 @@ func (m *Monitor) Statement(ctx context.Context, r *pb.ExportStatementRequest, s
 		return status.Error(codes.InvalidArgument, err.Error())
 	}
 	sums := &statement.Sums{Network: &m.node.Network, GroupBy: r.GroupBy, Send: send}
+	if r.Coinbase != "" {
+		coinbase, err := m.node.Address(r.Coinbase)
+		if err != nil {
+			return status.Errorf(codes.InvalidArgument, "coinbase: %v", err)
+		}
+		sums.Coinbase = &coinbase
+	}
+	if err := m.checkTagKeys(ctx, statement.KeysOf(r.GroupBy)); err != nil {
+		return err
+	}
 	err := m.node.ExportFinal(ctx, wire.LayerID(r.FromLayer), (*wire.LayerID)(r.ToLayer),
 		func(layers state.Range) error { return m.sumRewards(ctx, r.Identities, layers, sums) })
 	if err != nil {
@@ -96,6 +106,18 @@ func (m *Monitor) sumRewards(ctx context.Context, selectors []string, layers sta
 	})
 }
 
+// checkTagKeys refuses a mistyped key, with which all rewards would look as if they had no tag.
+func (m *Monitor) checkTagKeys(ctx context.Context, keys []string) error {
+	if len(keys) == 0 {
+		return nil
+	}
+	known, err := activation.TagKeys(ctx, m.node.DB)
+	if i := slices.IndexFunc(keys, func(key string) bool { return !known[key] }); err == nil && i >= 0 {
+		return status.Errorf(codes.NotFound, "no identity of this node has ever had a tag with the key %.80q", keys[i])
+	}
+	return err
+}
+
 // owners returns the identities whose rewards some selectors select. They include those that have left the node,
 // because an export must have the rewards that they earned before.
 func (m *Monitor) owners(ctx context.Context, selectors []string) (*statement.Owners, error) {
@@ -116,6 +138,9 @@ func (m *Monitor) owners(ctx context.Context, selectors []string) (*statement.Ow
 		return nil, err
 	}
 	for _, selector := range selection.Selectors { // a mistyped customer must not look like one without rewards
+		if err := m.checkTagKeys(ctx, selector.Keys()); err != nil {
+			return nil, err
+		}
 		if !statement.HasEverMatched(selector, ids, histories) {
 			return nil, status.Errorf(codes.NotFound, "no identity of this node has ever had the tags %.80q", selector)
 		}

@@ -115,6 +115,9 @@ func (v *FarmView) FindAll(texts []string) ([]*activation.IdentityStep, error) {
 		if len(positions) == 0 {
 			return nil, s.notFound()
 		}
+		if err := v.checkKeys(s.tags); err != nil {
+			return nil, err
+		}
 		for _, position := range positions {
 			selected[position] = true
 		}
@@ -126,6 +129,16 @@ func (v *FarmView) FindAll(texts []string) ([]*activation.IdentityStep, error) {
 		}
 	}
 	return found, nil
+}
+
+// checkKeys refuses a key that no identity has. With != or an empty value, a typo in it would select all identities.
+func (v *FarmView) checkKeys(selector tags.Selector) error {
+	for _, key := range selector.Keys() {
+		if !slices.ContainsFunc(v.identities, func(i *pb.Identity) bool { return i.Tags[key] != "" }) {
+			return status.Errorf(codes.NotFound, "no identity on this node has a tag with the key %.80q", key)
+		}
+	}
+	return nil
 }
 
 // HasAll reports whether each selector is the name or the id of an identity in this view.

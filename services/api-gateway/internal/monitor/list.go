@@ -109,7 +109,7 @@ func (v *FarmView) filterOf(r *pb.ListIdentitiesRequest) (identityFilter, error)
 	lists := [][]string{r.Identities}
 	if tags.IsSelector(query) || keyfile.IsPattern(query) {
 		filter.query = ""
-		lists = append(lists, strings.Fields(query))
+		lists = append(lists, strings.Fields(strings.ReplaceAll(query, ", ", ",")))
 	}
 	for _, selectors := range lists {
 		if len(selectors) == 0 {

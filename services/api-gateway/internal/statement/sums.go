@@ -45,12 +45,32 @@ func CheckGroups(groupBy []string) error {
 	return nil
 }
 
+// KeysOf returns the keys of the tags among some groups.
+func KeysOf(groupBy []string) (keys []string) {
+	for _, group := range groupBy {
+		if GroupOf(group) == group {
+			keys = append(keys, strings.TrimPrefix(group, tagPrefix))
+		}
+	}
+	return keys
+}
+
+// GroupOf returns the group for the tag with a key.
+func GroupOf(key string) string {
+	if key == byEpoch || key == byIdentity || key == byCoinbase {
+		return tagPrefix + key
+	}
+	return key
+}
+
 // Sums adds up rewards. If they are grouped by epoch, it holds only the rows of one epoch.
 type Sums struct {
 	Network  *network.Params
 	GroupBy  []string
 	Names    map[wire.NodeID]string
 	From, To wire.LayerID
+	// Coinbase, unless it is nil, leaves out the rewards for other addresses.
+	Coinbase *wire.Address
 	// Send gets the rows in their order.
 	Send func(*pb.Statement) error
 
@@ -72,6 +92,9 @@ type row struct {
 
 // Add counts a reward for the tags of its time.
 func (s *Sums) Add(reward *wire.Reward, set tags.Set) error {
+	if s.Coinbase != nil && *s.Coinbase != reward.Coinbase {
+		return nil
+	}
 	epoch := s.Network.Epoch(reward.Layer)
 	if epoch != s.epoch && slices.Contains(s.GroupBy, byEpoch) {
 		if err := s.Flush(); err != nil {

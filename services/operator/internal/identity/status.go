@@ -21,7 +21,8 @@ func copyNodeStatus(s *api.IdentityStatus, row *node.Identity) {
 	progress := row.Progress
 	*s = api.IdentityStatus{
 		// The controller maintains these fields itself.
-		ID: s.ID, Ticket: s.Ticket, CheckedSecret: s.CheckedSecret, Conditions: s.Conditions,
+		ID: s.ID, Ticket: s.Ticket, CheckedSecret: s.CheckedSecret, TagsAdopted: s.TagsAdopted,
+		Conditions: s.Conditions,
 
 		Phase:           state.String(),
 		State:           state.Text(),

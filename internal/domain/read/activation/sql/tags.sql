@@ -10,3 +10,6 @@ GROUP BY node_id
 
 -- name: tag_histories
 SELECT node_id, key, value, changed FROM activation.tag_changes WHERE node_id = ANY ($1) ORDER BY changed, key
+
+-- name: tag_keys
+SELECT DISTINCT key FROM activation.tag_changes
