@@ -57,14 +57,8 @@ files are written to the data directory for its next start.`).withJSON()
 	f.set.StringVar(&request.Placement, "placement", "",
 		"running node: `name` of the storage worker or disk for the PoST data, or WORKER:DISK; default is any disk")
 	f.set.StringVar(&request.Schedule, "schedule", "", "running node: PoET schedule `name`, or auto")
-	f.set.Func("tags", "running node: `tags` such as customer=acme,rack=7", func(text string) error {
-		given, err := tags.Parse(text)
-		if err == nil && len(tags.Set{}.With(given)) < len(given) {
-			return errors.New("expected a value for each key")
-		}
-		request.Tags = tags.Set(request.Tags).With(given)
-		return err
-	})
+	f.set.Func("tags", "running node: `tags` such as customer=acme,rack=7",
+		func(text string) error { return addTags(request, text) })
 	f.set.BoolVar(&request.DryRun, "dry-run", false, "running node: only show what would be created")
 	total := f.set.Bool("total", false,
 		"stopped node: count existing key files toward --count, and create only the missing ones")
@@ -97,6 +91,16 @@ files are written to the data directory for its next start.`).withJSON()
 		}
 		return printIdentities(ui, created, nil)
 	})
+}
+
+// addTags refuses an empty value, as from a variable that is not set, because new identities have no tag to remove.
+func addTags(r *pb.AddIdentitiesRequest, text string) error {
+	given, err := tags.Parse(text)
+	if err == nil && len(tags.Set{}.With(given)) < len(given) {
+		return errors.New("expected a value for each key")
+	}
+	r.Tags = tags.Set(r.Tags).With(given)
+	return err
 }
 
 // createMissing creates key files until there are count of them. With the URL of the node's database, it creates none

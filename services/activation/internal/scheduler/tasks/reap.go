@@ -38,7 +38,7 @@ func (q *Queue) reap(ctx context.Context) {
 	pause := q.busyPause()
 	left := 0
 	for q.cfg.Timer.Sleep(ctx, pause) == nil {
-		run := q.reapOpenTasks
+		run := q.checkOpenTasks
 		left--
 		if left < 0 {
 			run, left = q.Reap, shortRounds
@@ -69,13 +69,13 @@ func (q *Queue) staysIdle(ctx context.Context) bool {
 // Reap does what no request triggers: it fails tasks that have become useless, notifies workers of tasks that have
 // become due, updates the gauges, and deletes old tasks.
 func (q *Queue) Reap(ctx context.Context) error {
-	if err := q.reapOpenTasks(ctx); err != nil {
+	if err := q.checkOpenTasks(ctx); err != nil {
 		return err
 	}
 	return q.deleteOldTasks(ctx)
 }
 
-func (q *Queue) reapOpenTasks(ctx context.Context) error {
+func (q *Queue) checkOpenTasks(ctx context.Context) error {
 	steps := []func(context.Context) error{
 		q.failLateTasks, q.failInitsWithWrongCommitment, q.offerDueTasks, q.updateGauges,
 	}

@@ -66,7 +66,7 @@ WITH heartbeats AS (
 DELETE FROM tasks
 WHERE state IN ('completed', 'failed', 'cancelled')
 	AND kind <> ALL (@kept_kinds::text[])
-	-- Unlike clock_timestamp(), this function can be compared in an index.
+	-- This time is the same for all rows, so the index can be used.
 	AND ended_at < clock.statement_timestamp() - @retention_ms::bigint * interval '1 millisecond'
 	AND deadline < clock.clock_timestamp()
 	-- A move must remember the workers that have failed its trial proof, or they could hold it up again.
