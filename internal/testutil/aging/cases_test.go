@@ -47,6 +47,8 @@ var cases = []struct {
 
 // readHistory has the statements that may read a whole table, with their occasion. No timer runs them.
 var readHistory = map[string]string{
+	"activation:all_tag_changes":     "a start, or a change of tags that this process has not made",
+	"read/activation:tag_histories":  "a backup, an export or a statement, which must have the history",
 	"activation:count_again":         "a recovery from a checkpoint",
 	"consensus:beacons":              "the start of a leader",
 	"gossip:delete_witnessed_epochs": "a recovery from a checkpoint",

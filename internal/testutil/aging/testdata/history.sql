@@ -27,6 +27,7 @@ INSERT INTO activation.poet_rounds SELECT n, 'poet', 1 FROM past;
 INSERT INTO activation.step_history SELECT own(), n, 'published', '2000-01-01', '' FROM past;
 INSERT INTO activation.interruptions SELECT own(), 'stopped', day, day, day FROM (SELECT date '2000-01-01' - n AS day FROM past) AS days;
 INSERT INTO activation.steps (node_id, name, step) VALUES (own(), 'local.key', 'published');
+INSERT INTO activation.tag_changes SELECT own(), 'key-' || n % 50, n, 'value' FROM past;
 INSERT INTO activation.missed_atxs SELECT n, own(), 'stopped' FROM past;
 INSERT INTO activation.missed_epochs VALUES (own(), 20000);
 -- The events that are read lie behind many others.

@@ -62,7 +62,7 @@ func (s *Store) Set(ctx context.Context, ids []wire.NodeID, changes tags.Set, no
 	defer s.mu.Unlock()
 	keys := slices.Sorted(maps.Keys(changes))
 	values := slicesx.Map(keys, func(key *string) string { return changes[*key] })
-	added, err := store.Query[entry](ctx, s.db, statement("set"), ids, keys, values, now.UnixMicro()).
+	added, err := store.Query[entry](ctx, s.db, statement("set_tags"), ids, keys, values, now.UnixMicro()).
 		Into((*entry).columns).All()
 	if err != nil || s.file == "" {
 		return err
@@ -111,7 +111,7 @@ func (s *Store) reconcile(ctx context.Context) error {
 	if restored > 0 {
 		s.log.Warn("database lacked changes of tags; restored from the file beside the keys", "changes", restored)
 	}
-	rows, err := store.Query[entry](ctx, s.db, statement("all")).Into((*entry).columns).All()
+	rows, err := store.Query[entry](ctx, s.db, statement("all_tag_changes")).Into((*entry).columns).All()
 	if err != nil {
 		return err
 	}
@@ -139,7 +139,7 @@ func merge(ctx context.Context, db store.Execer, entries []entry) (int64, error)
 	if len(entries) == 0 {
 		return 0, nil
 	}
-	result, err := db.Exec(ctx, statement("merge"),
+	result, err := db.Exec(ctx, statement("merge_tags"),
 		slicesx.Map(entries, func(e *entry) wire.NodeID { return e.Identity }),
 		slicesx.Map(entries, func(e *entry) string { return e.Key }),
 		slicesx.Map(entries, func(e *entry) string { return e.Value }),

@@ -27,7 +27,7 @@ func TestSync_RepairsEitherCopy(t *testing.T) {
 	sync := func(s *Store, times ...int64) {
 		t.Helper()
 		require.NoError(t, s.Sync(t.Context()))
-		rows, err := store.Query[entry](t.Context(), pool, statement("all")+" ORDER BY changed").
+		rows, err := store.Query[entry](t.Context(), pool, statement("all_tag_changes")+" ORDER BY changed").
 			Into((*entry).columns).All()
 		require.NoError(t, err)
 		require.Len(t, rows, len(times))
@@ -44,7 +44,8 @@ func TestSync_RepairsEitherCopy(t *testing.T) {
 	sync(first, 100, 101)
 	sync(second, 100, 101)
 
-	require.NoError(t, store.Exec(t.Context(), pool, "DELETE FROM tag_changes WHERE value = 'bolt'"))
+	require.NoError(t, store.Exec(t.Context(), pool, `DELETE FROM tag_changes WHERE value = 'bolt';
+		UPDATE last_tags SET changed = 100, value = 'acme', changes = 1, times = 100`)) // as in an older dump
 	set(second, "core", 200) // the table has as many rows as before
 	sync(first, 100, 101, 200)
 	sync(second, 100, 101, 200)

@@ -3,7 +3,7 @@
 SELECT coalesce(bit_xor(hashtextextended(
 	ROW(node_id, r.state = 'retired', o.units, o.coinbase, o.placement, s.option)::text, 0)), 0)
 	# coalesce((SELECT hashtextextended(value, 0) FROM settings WHERE name = 'coinbase'), 0)
-	# (SELECT count(*) FROM tag_changes)
+	# (SELECT coalesce(sum(changes), 0)::bigint FROM last_tags)
 FROM signing_records AS r
 LEFT JOIN identity_options AS o USING (node_id)
 LEFT JOIN identity_schedules AS s USING (node_id)
