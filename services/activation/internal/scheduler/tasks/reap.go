@@ -36,7 +36,7 @@ func (q *Queue) pauseWith(open []openTasks) time.Duration {
 func (q *Queue) reap(ctx context.Context) {
 	const shortRounds = 25
 	pause := q.busyPause()
-	left := 0
+	left := 0 // short rounds until the next call of Reap
 	for q.cfg.Timer.Sleep(ctx, pause) == nil {
 		run := q.checkOpenTasks
 		left--

@@ -201,7 +201,7 @@ WHERE EXISTS (SELECT FROM ended)
 
 -- name: worker_usage
 -- What a storage worker has in the inventory, beside the rows that its announcement replaces. Counting copies is
--- expensive. So they are 0 unless the disk gets more of them, or has one without a key.
+-- expensive, so those counts are 0 unless a limit could be reached: the disk gains copies, or has one without a key.
 WITH other_disks AS (
 	SELECT name, place, worker, present
 	FROM disks
