@@ -25,6 +25,8 @@ var (
 	addressHeader = regexp.MustCompile(`(?i)^(address|recipient|to|coinbase)$`)
 	amountHeader  = regexp.MustCompile(`(?i)^amount(?:[ _-]*(?:in )?[(\[]?(smh|smidge)[)\]]?)?$`)
 	totalLabel    = regexp.MustCompile(`(?i)^((grand )?total|sum):?$`)
+	wholeNumber   = regexp.MustCompile(`^\d+$`)
+	fraction      = regexp.MustCompile(`(?i)^\d+ ?(smh|smidge)?$`)
 
 	// These also match damaged addresses, and those of other networks.
 	addressCell = regexp.MustCompile(`^\w+1\w{30,}$`)
@@ -73,12 +75,17 @@ type table struct {
 	unit                   string
 	// lines has the rows below the header.
 	lines []line
+	// fields is the number of the header's cells, with the empty ones. isRagged is set if a row has another number.
+	fields   int
+	isRagged bool
 }
 
 // line is a row that is not empty, without the empty cells at its end.
 type line struct {
 	number int
 	cells  []string
+	// fields also counts the empty cells.
+	fields int
 }
 
 func (l line) cell(position int) string {
@@ -94,6 +101,7 @@ func (t *table) next() (line, error) {
 		if err != nil {
 			return line{}, err
 		}
+		fields := len(cells)
 		for i := range cells {
 			cells[i] = strings.TrimSpace(cells[i])
 		}
@@ -102,7 +110,7 @@ func (t *table) next() (line, error) {
 		}
 		if len(cells) > 0 {
 			number, _ := t.FieldPos(0)
-			return line{number: number, cells: cells}, nil
+			return line{number: number, cells: cells, fields: fields}, nil
 		}
 	}
 }
@@ -133,7 +141,7 @@ func (t *table) findColumns(text string) (found bool, _ error) {
 }
 
 func (t *table) readHeader(l line) error {
-	t.width = len(l.cells)
+	t.width, t.fields = len(l.cells), l.fields
 	t.address = slices.IndexFunc(l.cells, addressHeader.MatchString)
 	t.amount = slices.IndexFunc(l.cells, amountHeader.MatchString)
 	t.unit = strings.ToLower(amountHeader.FindStringSubmatch(l.cells[t.amount])[1])
@@ -157,6 +165,7 @@ func (t *table) readLines() error {
 			return fmt.Errorf("a batch has at most %d rows", MaxRows)
 		}
 		t.lines = append(t.lines, l)
+		t.isRagged = t.isRagged || l.fields != t.fields
 	}
 }
 
@@ -210,6 +219,12 @@ func (t *table) row(l line, amounts amountColumn) (row Row, err error) {
 	if len(l.cells) > t.width {
 		return row, fmt.Errorf("%d cells, expected %d; a cell that contains %q needs quotes",
 			len(l.cells), t.width, t.Comma)
+	}
+	// A spreadsheet gives each row the same number of cells, and puts quotes around an amount with a comma.
+	whole, next := l.cell(t.amount), l.cell(t.amount+1)
+	if t.Comma == ',' && t.isRagged && wholeNumber.MatchString(whole) && fraction.MatchString(next) {
+		return row, fmt.Errorf("%.40s,%.40s could be one amount or two cells; write amounts with a decimal point, "+
+			"and give each row as many cells as the header", whole, next)
 	}
 	hidesRows := func(cell string) bool { return strings.Contains(cell, "\n") && addressPart.MatchString(cell) }
 	if slices.ContainsFunc(l.cells, hidesRows) {

@@ -48,6 +48,12 @@ func TestReadCSV_TakesADecimalMarkFromTheFile(t *testing.T) {
 	}
 }
 
+func TestReadCSV_IgnoresNumbersInTheNextColumn(t *testing.T) {
+	rows, err := readCSV("to,amount_smh,invoice\n$A,1,5\n$B,1,")
+	require.NoError(t, err)
+	require.Equal(t, []uint64{1e9, 1e9}, []uint64{rows[0].Amount, rows[1].Amount})
+}
+
 func TestReadCSV_SmidgeHasNoFractions(t *testing.T) {
 	rows, err := readCSV("to;amount_smidge\n$A;1,500\n$B;1.500")
 	require.NoError(t, err)
@@ -63,6 +69,8 @@ func TestReadCSV_RefusesWithTheRow(t *testing.T) {
 		semicolon + "$A;0,5\n$B;":                  `row 3: invalid amount ""`,
 		comma + "$A,0.5\n$B,\"1,234\"":             "row 3: invalid amount: 1,234 is ambiguous",
 		comma + "$A,1,5":                           "row 2: 3 cells, expected 2",
+		"to,amount_smh,note\n$A,1,5,":              "row 2: 1,5 could be one amount or two cells",
+		"to,amount_smh,note\n$A,2\n$B,1,5":         "row 3: 1,5 could be one amount or two cells",
 		comma + "$A,1.5E+03":                       "row 2: invalid amount",
 		comma + "$A,-1":                            "row 2: invalid amount",
 		comma + "$A,0.0000000001":                  "at most nine decimals",
