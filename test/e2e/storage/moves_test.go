@@ -50,12 +50,11 @@ func moveBetweenMachines(s *site, choose victim) {
 		s.awaitAllOn(target)
 		s.Await("a prune is advised", s.pruneIfAdvised)
 	}
-	s.Every(glance).Await("files are hidden", func() bool {
+	s.awaitHidden(source, func() {
 		s.repeatIfAdvised()
 		if killed == s.node { // its crash has withdrawn the confirmation
 			s.pruneIfAdvised()
 		}
-		return len(source.find(hiddenFiles)) > 0
 	})
 	s.killAndStart(killed)
 
@@ -71,6 +70,20 @@ func (s *site) killAndStart(process *harness.Node) {
 	if process == s.node {
 		process.Await()
 	}
+}
+
+// awaitHidden follows advice only now and then, because a call to a busy node can last longer than files are hidden.
+func (s *site) awaitHidden(d *disk, followAdvice func()) {
+	s.Helper()
+	const adviceInterval = 15 * time.Second
+	followed := time.Now()
+	s.Every(glance).Await("files are hidden", func() bool {
+		if time.Since(followed) > adviceInterval {
+			followAdvice()
+			followed = time.Now()
+		}
+		return len(d.find(hiddenFiles)) > 0
+	})
 }
 
 // drainPartition drains one half of a device. The other half has the most free space, but leaves the machine with it.
@@ -116,10 +129,7 @@ func turnReadOnlyWhileHidden(s *site) {
 	s.fill(source, 1)
 	target := s.addNew(s.join("b"), "d1")
 	s.move("disk", "drain", source.place(), "--to", target.place())
-	s.Every(glance).Await("files are hidden", func() bool {
-		s.repeatIfAdvised()
-		return len(source.find(hiddenFiles)) > 0
-	})
+	s.awaitHidden(source, s.repeatIfAdvised)
 	source.machine.Kill()
 	require.NoError(s, remountReadOnly(failing.Dir))
 	require.NotEmpty(s, source.find(hiddenFiles))
