@@ -5,6 +5,8 @@ import (
 	"log/slog"
 	"time"
 
+	"github.com/jackc/pgx/v5"
+
 	"github.com/smeshery/smeshery/internal/platform/actor"
 	"github.com/smeshery/smeshery/internal/platform/health"
 	"github.com/smeshery/smeshery/internal/platform/telemetry"
@@ -33,16 +35,25 @@ func (db *DB) terminateFrozen(ctx context.Context, silence time.Duration, log *s
 	opened := time.Now()
 	lifetime := db.Config().MaxConnLifetime
 	for actor.Sleep(ctx, silence/4) == nil {
-		terminated, err := conn.Exec(ctx, statement("terminate_frozen"), silence.Seconds())
-		if err != nil {
+		if err := db.terminateBlockers(ctx, conn, silence, log); err != nil {
 			return err
-		}
-		if n := terminated.RowsAffected(); n > 0 {
-			log.Warn("sessions of a frozen replica terminated", "count", n)
 		}
 		if expired := lifetime > 0 && time.Since(opened) > lifetime; expired {
 			break
 		}
 	}
 	return nil
+}
+
+// terminateBlockers sends nothing while no connection of the pool is in use, because the pool then neither holds a lock
+// nor waits for one.
+func (db *DB) terminateBlockers(ctx context.Context, conn *pgx.Conn, silence time.Duration, log *slog.Logger) error {
+	if db.Stat().AcquiredConns() == 0 {
+		return nil
+	}
+	terminated, err := conn.Exec(ctx, statement("terminate_frozen"), silence.Seconds())
+	if n := terminated.RowsAffected(); n > 0 {
+		log.Warn("sessions of a frozen replica terminated", "count", n)
+	}
+	return err
 }

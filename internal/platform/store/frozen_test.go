@@ -50,7 +50,7 @@ func TestTerminateFrozen_SparesASlowReplica(t *testing.T) {
 	require.Error(t, err)
 }
 
-func TestTerminateFrozen_RenewsItsConnection(t *testing.T) {
+func TestTerminateFrozen_QueriesWhileThePoolIsInUseAndRenewsItsConnection(t *testing.T) {
 	t.Parallel()
 	const watchers = `SELECT pid FROM pg_stat_activity
 		WHERE datname = current_database() AND application_name LIKE '% #%' AND query LIKE '%wait_event_type%'`
@@ -62,6 +62,14 @@ func TestTerminateFrozen_RenewsItsConnection(t *testing.T) {
 	running, ctx := actor.NewGroup(t.Context())
 	defer running.Stop()
 	running.Spawn(func() { db.TerminateFrozen(ctx, 100*time.Millisecond, slog.New(slog.DiscardHandler)) })
+	require.Never(t, func() bool {
+		_, err := store.Query[int](ctx, admin, watchers).One()
+		return err == nil
+	}, 500*time.Millisecond, 20*time.Millisecond)
+
+	inUse, err := db.Acquire(ctx)
+	require.NoError(t, err)
+	defer inUse.Release()
 	sessions := make(map[int]bool)
 	require.Eventually(t, func() bool {
 		if pid, err := store.Query[int](ctx, admin, watchers).One(); err == nil {
