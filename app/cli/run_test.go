@@ -1,6 +1,7 @@
 package cli
 
 import (
+	"path/filepath"
 	"strings"
 	"testing"
 
@@ -42,4 +43,14 @@ func TestRun_RefusesThePublicServersForAnotherNetwork(t *testing.T) {
 	dir := t.TempDir()
 	member(t, dir, "fastnet", "demo")
 	commandsOf(t)(exitOK, "config", "check", "-d", dir)
+}
+
+func TestConfigCheck_AllowsMissingFilesOnlyIfAsked(t *testing.T) {
+	missing := filepath.Join(t.TempDir(), "missing")
+	command := commandsOf(t, "-d", t.TempDir(), "-p", "testnet")
+	for _, flag := range []string{"--nats-tls-ca-cert", "--webhook-url-file"} {
+		require.Contains(t, command(exitError, "config", "check", flag, missing), missing)
+		command(exitOK, "config", "check", "--allow-missing-files", flag, missing)
+		command(exitError, "config", "check", "--allow-missing-files", flag, "run_test.go")
+	}
 }

@@ -12,6 +12,9 @@ import (
 // Config is a resolved configuration.
 type Config struct {
 	Settings
+	// AllowMissingFiles makes Check accept files that do not exist, for settings that are meant for another machine.
+	AllowMissingFiles bool
+
 	in Input
 	// named is the preset that a flag, a variable or the file names; may be empty.
 	named string

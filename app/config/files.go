@@ -19,6 +19,14 @@ func (c *Config) TLS() mtls.Files {
 	return mtls.Files{CA: c.API.TLSCACert, Cert: c.API.TLSCert, Key: c.API.TLSKey}
 }
 
+// Unexcused returns the error of reading a file that a setting names; nil if AllowMissingFiles excuses it.
+func (c *Config) Unexcused(err error) error {
+	if c.AllowMissingFiles && errors.Is(err, fs.ErrNotExist) {
+		return nil
+	}
+	return err
+}
+
 // tls checks the files of the listener with TLS.
 func (c *checker) tls() {
 	if c.API.TLSListener == "" {
@@ -37,9 +45,10 @@ func (c *checker) tls() {
 		return
 	}
 	switch _, err := c.TLS().Load(); {
+	case c.Unexcused(err) == nil:
 	case errors.Is(err, mtls.ErrCA):
 		c.add("api.grpc-tls-ca-cert", "%v", err)
-	case err != nil:
+	default:
 		c.add("api.grpc-tls-cert", "%v", err)
 	}
 }
@@ -47,7 +56,7 @@ func (c *checker) tls() {
 // natsFiles checks the files for connections to NATS with TLS.
 func (c *checker) natsFiles() {
 	if path := c.Smeshery.NATSTLSCACert; path != "" {
-		if _, err := mtls.CertPool(path); err != nil {
+		if _, err := mtls.CertPool(path); c.Unexcused(err) != nil {
 			c.add("smeshery.nats-tls-ca-cert", "%v", err)
 		}
 	}
@@ -60,7 +69,7 @@ func (c *checker) natsFiles() {
 	case key == "":
 		c.add("smeshery.nats-tls-key", "missing: --nats-tls-cert requires it")
 	default:
-		if _, err := textfile.KeyPair(cert, key); err != nil {
+		if _, err := textfile.KeyPair(cert, key); c.Unexcused(err) != nil {
 			c.add("smeshery.nats-tls-cert", "%v", err)
 		}
 	}
@@ -93,7 +102,7 @@ func (c *checker) operators() {
 			"their certificates")
 	}
 	if path := c.Smeshery.PrivateCA; path != "" {
-		if _, err := os.Stat(path); err != nil {
+		if _, err := os.Stat(path); c.Unexcused(err) != nil {
 			c.add(ca, "%v", err)
 		}
 	}
@@ -104,7 +113,7 @@ func (c *checker) logFile() {
 	path := c.Smeshery.LogFile
 	switch {
 	case path == "":
-	case !isDir(filepath.Dir(path)):
+	case !c.AllowMissingFiles && !isDir(filepath.Dir(path)):
 		c.add("smeshery.log-file", "directory %s does not exist", filepath.Dir(path))
 	case isDir(path):
 		c.add("smeshery.log-file", "%s is a directory", path)

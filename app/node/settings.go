@@ -2,6 +2,7 @@ package node
 
 import (
 	"crypto/rand"
+	"errors"
 	"fmt"
 	"log/slog"
 	"path/filepath"
@@ -44,10 +45,23 @@ func Check(s *config.Config) error {
 		}
 	}
 	api := cfg.api()
-	if err := api.Validate(); err != nil {
+	if err := unexcused(s, api.Validate()); err != nil {
 		return fmt.Errorf("section api: %w", err)
 	}
 	return nil
+}
+
+// unexcused applies s.Unexcused to each of the errors that err joins.
+func unexcused(s *config.Config, err error) error {
+	joined, isJoined := err.(interface{ Unwrap() []error })
+	if !isJoined || !s.AllowMissingFiles {
+		return s.Unexcused(err)
+	}
+	var left []error
+	for _, err := range joined.Unwrap() {
+		left = append(left, unexcused(s, err))
+	}
+	return errors.Join(left...)
 }
 
 // Configure returns the configuration of a live node for settings that passed Check. It creates

@@ -23,13 +23,17 @@ neither a node nor a network, the command uses the only node in the default loca
 // New returns the command config.
 func New(ui *terminal.UI) *cobra.Command {
 	c := command.Parent(ui, "config", "check and print settings, and create credentials", configText)
-	var asJSON *bool
+	var asJSON, allowMissingFiles *bool
+	check := func(ui *terminal.UI, cfg *config.Config) error {
+		cfg.AllowMissingFiles = *allowMissingFiles
+		return configCheck(ui, cfg)
+	}
 	diff := func(ui *terminal.UI, cfg *config.Config) error { return configDiff(ui, cfg, *asJSON) }
 	for _, s := range []struct {
 		name, summary string
 		run           func(*terminal.UI, *config.Config) error
 	}{
-		{"check", "report all invalid settings, and exit with 2 if there are any", configCheck},
+		{"check", "report all invalid settings, and exit with 2 if there are any", check},
 		{"print", "print the effective settings as a config file", configPrint},
 		{"diff", "print the settings that differ from the preset, or from mainnet", diff},
 	} {
@@ -44,7 +48,11 @@ func New(ui *terminal.UI) *cobra.Command {
 			network.MainnetName,
 			nodeconfig.Find, run)
 		c.AddCommand(sub)
-		if s.name == "diff" {
+		switch s.name {
+		case "check":
+			allowMissingFiles = sub.Flags().Bool("allow-missing-files", false,
+				"accept certificates and other files that do not exist here, to check settings for another machine")
+		case "diff":
 			asJSON = command.JSONFlag(sub.Flags())
 		}
 	}
