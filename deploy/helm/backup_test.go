@@ -14,7 +14,7 @@ func TestChart_OnlyPodsWithKeysBackUp(t *testing.T) {
 	const values = " --set backup.destination=s3://farm/keys,backup.recipients[0]=age1abc,backup.credentialsSecret=s3"
 	for mode, withKeys := range map[string]string{"single": "node", "split": "activation"} {
 		m := render(t, "smeshery", installations[mode]+values)
-		require.Contains(t, m["ConfigMap/n-"+withKeys].at("data", "config.json"), `"backup-recipients":["age1abc"]`)
+		require.Contains(t, m.configMap(withKeys).at("data", "config.json"), `"backup-recipients":["age1abc"]`)
 		for name, pod := range m.pods() {
 			hasKeys := strings.HasPrefix(name, withKeys)
 			for _, part := range []string{"volumes", "containers"} {

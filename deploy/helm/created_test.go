@@ -123,7 +123,7 @@ func (c created) start(name string) pod {
 		"n-bootstrap-api.default.svc:8080", "127.0.0.1:1", "n-poet-main.default.svc:10010", "127.0.0.1:1",
 		"n-poet-late.default.svc:10010", "127.0.0.1:2",
 	)
-	mountConfig(c.T, c.manifests["ConfigMap/n-"+name], dir, local)
+	mountConfig(c.T, c.manifests.configMap(name), dir, local)
 
 	container := spec.list("containers")[0]
 	cmd := exec.CommandContext(c.Context(), program)

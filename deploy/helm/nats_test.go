@@ -61,7 +61,7 @@ type natsServer struct {
 
 func newNATSCluster(t *testing.T, m manifests) *natsCluster {
 	c := &natsCluster{T: t, secrets: filepath.Join(t.TempDir(), "secrets")}
-	c.config = m["ConfigMap/n-nats"].at("data", "nats.conf").(string)
+	c.config = m.configMap("nats").at("data", "nats.conf").(string)
 	for i := range m["StatefulSet/n-nats-server"].at("spec", "replicas").(int) {
 		server := &natsServer{
 			name: fmt.Sprint("n-nats-server-", i), dir: t.TempDir(),

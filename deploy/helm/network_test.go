@@ -17,7 +17,7 @@ import (
 func (m manifests) settings(t *testing.T, name string) object {
 	var o object
 	// Unlike encoding/json, this gives nested maps the type of the outer one.
-	require.NoError(t, yaml.Unmarshal([]byte(m["ConfigMap/n-"+name].at("data", "config.json").(string)), &o))
+	require.NoError(t, yaml.Unmarshal([]byte(m.configMap(name).at("data", "config.json").(string)), &o))
 	return o
 }
 

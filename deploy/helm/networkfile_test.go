@@ -24,7 +24,7 @@ func withFile(t *testing.T, text string) string {
 // run runs a command of the program with the two files of a component.
 func (m manifests) run(t *testing.T, name string, args ...string) ([]byte, error) {
 	dir := t.TempDir()
-	mountConfig(t, m["ConfigMap/n-"+name], dir, strings.NewReplacer("/data", dir))
+	mountConfig(t, m.configMap(name), dir, strings.NewReplacer("/data", dir))
 	args = append(args, "--network="+dir+"/network.json", "--config="+dir+"/config.json")
 	return exec.Command(program, args...).CombinedOutput()
 }
@@ -83,7 +83,7 @@ func TestChart_PassesTheNetworkWhereverItPassesSettings(t *testing.T) {
 			}
 		}
 		require.Nil(t, m.settings(t, "poet-main")["genesis"])
-		require.Contains(t, m["ConfigMap/n-poet-main"].at("data", "network.json"), `"genesis-extra-data":"ours"`)
+		require.Contains(t, m.configMap("poet-main").at("data", "network.json"), `"genesis-extra-data":"ours"`)
 		require.Contains(t, m.pods()["toolbox"].list("containers")[0].list("env"),
 			object{"name": "SMESHERY_NETWORK", "value": "/config/network.json"})
 	}

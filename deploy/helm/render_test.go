@@ -37,6 +37,7 @@ var everything = func() map[string]string {
 	flags := "-f testdata/network-services.yaml -f testdata/snapshot.yaml -f testdata/post-services.yaml --set " +
 		"toolbox=true,serviceMonitor.enabled=true,api.ingress.host=api.example,webhook.secret=chat," +
 		"console.host=console.example,console.tokenSecret=tokens,networkServices.bootstrap.checkpoint.enabled=true," +
+		"config.recovery.recovery-layer=100000," +
 		"config.recovery.recovery-uri=http://a.example/checkpoint.json#sha256=" + strings.Repeat("a", 64)
 	return map[string]string{
 		"single": flags + ",mode=single,stopped=true --api-versions cert-manager.io/v1",
@@ -74,6 +75,16 @@ func (m manifests) kind(kind string) (out []object) {
 		}
 	}
 	return out
+}
+
+// configMap returns the ConfigMap that the pods of a component mount.
+func (m manifests) configMap(component string) object {
+	for _, volume := range m.pods()[component].list("volumes") {
+		if volume["name"] == "config" {
+			return m["ConfigMap/"+volume.at("configMap", "name").(string)]
+		}
+	}
+	return nil
 }
 
 // podTemplates returns the metadata and the specs of all pods, by component.

@@ -66,14 +66,30 @@ func refusedCredentials(t *testing.T, using, accepting manifests) (refused []str
 	return refused
 }
 
-func TestRotation_HappensOnlyStepByStep(t *testing.T) {
+func TestRotation_HappensOnlyForAHigherVersion(t *testing.T) {
 	steps := rotation(t)
 	flags := installations["datacenter"]
 	require.Equal(t, steps[0][credentials], render(t, "smeshery", flags+upgradeOf(t, steps[0]))[credentials])
-	for step, versions := range map[int]string{0: "{2,1}", 1: "{2}", 3: "{1}"} {
-		skipping := flags + " --set credentialVersions=" + versions + upgradeOf(t, steps[step])
-		require.Contains(t, refusal(t, skipping), "cannot follow", versions)
+	for _, rotated := range steps[2:] {
+		require.Contains(t, refusal(t, flags+upgradeOf(t, rotated)), "[1] cannot follow [2")
 	}
+}
+
+func TestRotation_InOneStepRestartsAllThatHasCredentials(t *testing.T) {
+	flags := installations["split"] + " --set operator.enabled=true"
+	installed := withPostgresPod(render(t, "smeshery", flags))
+	require.Empty(t, hooks(t, installed, flags+" --set credentialVersions={1,2}"))
+
+	flags += " --set credentialVersions={2}"
+	stopped := hooks(t, installed, flags)
+	for name, workload := range installed {
+		isWorkload := workload["kind"] == "Deployment" || workload["kind"] == "StatefulSet"
+		require.Equal(t, isWorkload, slices.Contains(stopped, name), name)
+	}
+	rotated := render(t, "smeshery", flags+" --no-hooks"+upgradeOf(t, installed))
+	require.Equal(t, []string{"api", "operator", "nats", "postgres", "password", "key"},
+		refusedCredentials(t, installed, rotated))
+	require.Empty(t, hooks(t, withPostgresPod(rotated), flags))
 }
 
 // The kubelet updates neither a variable nor a file that is mounted with subPath.

@@ -27,13 +27,19 @@ func TestUpgrade_RefusesToLeaveTheKeysBehind(t *testing.T) {
 	}
 }
 
-// hooks returns the objects that Helm creates, and deletes again, before it upgrades the installed ones.
+// hooks returns the workloads that Helm stops before it upgrades the installed objects.
 func hooks(t *testing.T, installed manifests, flags string) (names []string) {
-	m := render(t, "smeshery", flags+" -s templates/upgrade.yaml -s templates/keys.yaml"+upgradeOf(t, installed))
-	delete(m, "PersistentVolumeClaim/n-keys")
-	for name, o := range m {
-		require.Equal(t, "pre-upgrade", o.at("metadata", "annotations", "helm.sh/hook"), name)
-		names = append(names, name)
+	// Each has the name of the workload that it replaces, so they cannot be in one map with the release.
+	out, err := template("smeshery", flags+upgradeOf(t, installed)).Output()
+	require.NoError(t, err)
+	for document := range strings.SplitSeq(string(out), "---\n") {
+		if !strings.HasPrefix(document, "# Source: smeshery/templates/upgrade.yaml") {
+			continue
+		}
+		for name, o := range decode(t, []byte(document)) {
+			require.Equal(t, "pre-upgrade", o.at("metadata", "annotations", "helm.sh/hook"), name)
+			names = append(names, name)
+		}
 	}
 	return names
 }
@@ -49,10 +55,9 @@ func withPostgresPod(m manifests) manifests {
 func TestUpgrade_StopsAllServicesOnlyForOtherVersions(t *testing.T) {
 	flags := installations["network-services"]
 	installed := withPostgresPod(render(t, "smeshery", flags))
-	rolled := render(t, "smeshery", flags+" --set image.tag=rebuilt,podLabels.a=b"+upgradeOf(t, installed))
-	require.NotContains(t, rolled.text(t), "pre-upgrade")
+	require.Empty(t, hooks(t, installed, flags+" --set image.tag=rebuilt,podLabels.a=b"))
 	require.ElementsMatch(t, []string{
-		"Pod/n-upgrade", "Deployment/n-activation", "StatefulSet/n-activation-replica", "Deployment/n-api-gateway",
+		"Deployment/n-activation", "StatefulSet/n-activation-replica", "Deployment/n-api-gateway",
 		"Deployment/n-bootstrap", "Deployment/n-consensus", "StatefulSet/n-gossip", "Deployment/n-state",
 		"StatefulSet/n-nats-server",
 	}, hooks(t, installed, flags+" --set image.tag=9.0.0"))
@@ -68,7 +73,7 @@ func TestUpgrade_ReplacesTheNATSServersThatHadVolumes(t *testing.T) {
 	old["metadata"].(object)["name"] = "n-nats"
 	old.at("metadata", "annotations").(object)["smeshery.io/versions"] = "earlier"
 	installed["StatefulSet/n-nats"] = old
-	require.ElementsMatch(t, []string{"Pod/n-upgrade", "StatefulSet/n-nats"}, hooks(t, installed, flags))
+	require.ElementsMatch(t, []string{"StatefulSet/n-nats"}, hooks(t, installed, flags))
 }
 
 // Its Secret has no certificate for Postgres, and the pod of Postgres would not restart by itself.
@@ -76,7 +81,7 @@ func TestUpgrade_TurnsOnTheTLSOfPostgres(t *testing.T) {
 	flags := installations["split"]
 	installed := withPostgresPod(render(t, "smeshery", flags))
 	installed["Pod/n-postgres-0"]["spec"] = object{"volumes": []object{{"name": "secrets"}}}
-	require.ElementsMatch(t, []string{"Pod/n-upgrade", "StatefulSet/n-postgres"}, hooks(t, installed, flags))
+	require.ElementsMatch(t, []string{"StatefulSet/n-postgres"}, hooks(t, installed, flags))
 
 	var version struct {
 		Seed        string            `json:"seed"`
@@ -128,18 +133,24 @@ func serve(t *testing.T, installed manifests) string {
 	resource := func(kind string) object { return object{"kind": kind, "name": plural(kind), "namespaced": true} }
 	replies := map[string]object{
 		"/api/v1": {
-			"resources": []object{resource("Secret"), resource("PersistentVolumeClaim"), resource("Pod")},
+			"resources": []object{
+				resource("Secret"), resource("PersistentVolumeClaim"), resource("Pod"), resource("ConfigMap"),
+				resource("ServiceAccount"),
+			},
 		},
 		"/apis/apps/v1": {"resources": []object{resource("Deployment"), resource("StatefulSet")}},
 	}
-	replies["/api/v1/namespaces/default/persistentvolumeclaims"] = object{
-		"apiVersion": "v1", "kind": "PersistentVolumeClaimList", "items": installed.kind("PersistentVolumeClaim"),
+	for _, kind := range []string{"PersistentVolumeClaim", "Pod"} {
+		replies["/api/v1/namespaces/default/"+plural(kind)] = object{
+			"apiVersion": "v1", "kind": kind + "List", "items": installed.kind(kind),
+		}
 	}
 	const extensions = "/apis/apiextensions.k8s.io/v1"
 	replies[extensions] = object{"resources": []object{{"kind": definitionKind, "name": plural(definitionKind)}}}
 	const core, apps = "/api/v1/namespaces/default", "/apis/apps/v1/namespaces/default"
 	for kind, path := range map[string]string{
 		"Secret": core, "Pod": core, "Deployment": apps, "StatefulSet": apps, definitionKind: extensions,
+		"ConfigMap": core, "ServiceAccount": core,
 	} {
 		for _, o := range installed.kind(kind) {
 			replies[path+"/"+plural(kind)+"/"+o.at("metadata", "name").(string)] = o

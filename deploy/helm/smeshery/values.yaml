@@ -412,8 +412,8 @@ nats:
 # Generates the services' passwords, keys and certificates once, in the Secret RELEASE-credentials. Tools that render without a cluster, such as Argo
 # CD, would regenerate them each time: disable this, and provide that Secret yourself.
 generateCredentials: true
-# The versions of those credentials. Pods use the first version, and accept all. To rotate them without a restart, upgrade
-# to [1, 2], [2, 1] and [2]: see docs/operations/rotation.md.
+# The versions of those credentials. Pods use the first version, and accept all. An upgrade to [2] replaces them, and
+# restarts the services. For a rotation without a restart, see docs/operations/rotation.md.
 credentialVersions: [1]
 
 networkPolicy:

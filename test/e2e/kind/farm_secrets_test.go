@@ -153,9 +153,7 @@ func (f farm) rotation(t *testing.T) {
 	worker := f.storagePod(f.firstServer)
 	login := f.loginOf(worker)
 
-	var values struct{ CredentialVersions []int }
-	f.decode(f.helm("get", "values", f.release, "--all", "--output=json"), &values)
-	current := values.CredentialVersions[0]
+	current := f.credentialVersion()
 	next := current + 1
 	f.setVersions(current, next)
 	f.setVersions(next, current)
@@ -177,6 +175,33 @@ func (f farm) rotation(t *testing.T) {
 	f.await("the new operator follows the new gateway", func() bool {
 		return f.field("identity/farm-0", ".status.lastReward.layer") != reward
 	})
+}
+
+// One upgrade replaces the same credentials, and restarts all but the workers.
+func (f farm) rotationInOneStep(t *testing.T) {
+	old := f.credentials()
+	worker := f.storagePod(f.firstServer)
+	login := f.loginOf(worker)
+
+	began := time.Now()
+	f.upgrade(fmt.Sprintf("--set-json=credentialVersions=[%d]", f.credentialVersion()+1), "--wait", "--wait-for-jobs")
+	took := since(began)
+	for name, content := range f.credentials() {
+		require.True(t, old[name] != content, "%s is unchanged", name)
+	}
+	f.awaitReady()
+	f.await("the worker has a new key", func() bool { return f.loginOf(worker) != login })
+	f.awaitRefusal(t, login)
+	f.awaitReason(storagePool, "Ready")
+	f.awaitRewards()
+	require.Equal(t, processes(worker), processes(f.storagePod(f.firstServer)))
+	f.record("a rotation in one upgrade", "%v, with a restart of the services", took)
+}
+
+func (f farm) credentialVersion() int {
+	var values struct{ CredentialVersions []int }
+	f.decode(f.helm("get", "values", f.release, "--all", "--output=json"), &values)
+	return values.CredentialVersions[0]
 }
 
 // setVersions is one step of a rotation. It ends when no pod has a file that the step has replaced.

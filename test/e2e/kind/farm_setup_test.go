@@ -149,13 +149,15 @@ func (f farm) install() {
 	f.awaitReady()
 }
 
-// upgrade keeps the values that scenarios have set.
-func (f farm) upgrade(flags ...string) {
+func (f farm) upgrade(flags ...string) { f.run(f.upgradeCommand(flags...)...) }
+
+// upgradeCommand keeps the values that scenarios have set.
+func (f farm) upgradeCommand(flags ...string) []string {
 	files := []string{f.example("datacenter"), f.path("farm/node.yaml"), f.path(f.imageValues())}
-	f.helm(append([]string{
-		"upgrade", "--install", f.release, chart, "--reset-then-reuse-values", "--values=" + strings.Join(files, ","),
-		"--set-file=networkFile=" + f.path("farm/network.json"),
-	}, flags...)...)
+	return append([]string{
+		"helm", "--namespace=" + f.namespace, "upgrade", "--install", f.release, chart, "--reset-then-reuse-values",
+		"--values=" + strings.Join(files, ","), "--set-file=networkFile=" + f.path("farm/network.json"),
+	}, flags...)
 }
 
 func (f farm) example(name string) string { return f.path("farm/examples/" + name + ".yaml") }

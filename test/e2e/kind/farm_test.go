@@ -26,10 +26,12 @@ func TestFarm(t *testing.T) {
 	f.scenario(t, "OneOwner", farm.oneOwner)
 	f.scenario(t, "Backups", farm.backups)
 	f.scenario(t, "SupportBundle", farm.supportBundle)
+	f.scenario(t, "MisspeltSetting", farm.misspeltSetting)
 	f.scenario(t, "Drain", farm.drainInGap)
 	f.scenario(t, "CompromisedPod", farm.compromisedPod)
 	f.scenario(t, "DeadDisk", farm.deadDisk)
 	f.scenario(t, "Rotation", farm.rotation)
+	f.scenario(t, "RotationInOneStep", farm.rotationInOneStep)
 	f.scenario(t, "Restore", farm.restore)
 }
 
@@ -55,7 +57,7 @@ func (f farm) guideIsShort(t *testing.T) {
 func (f farm) installed(t *testing.T) {
 	require.Regexp(t, `/spacemesh/smeshery:.+@sha256:`, f.storagePod(f.firstServer).Spec.Containers[0].Image)
 	address := f.run("smeshery", "wallet", "address", "--file="+f.path("farm/wallet.json"), "--hrp=stest")
-	require.Contains(t, f.field("configmap/node-activation", ".data"), address)
+	require.Contains(t, f.kubectl("get", "configmaps", "-l", componentLabel+"=activation", "--output=json"), address)
 	const selectedBy = ".metadata.labels.release"
 	require.Equal(t, "prometheus", f.field("servicemonitor/node-metrics", selectedBy))
 	require.Equal(t, "prometheus", f.in("monitoring").field("prometheusrule/smeshery-rules", selectedBy))
@@ -111,6 +113,32 @@ func (f farm) oneOwner(t *testing.T) {
 	f.awaitField(storagePool, `.status.servers[?(@.name=="`+f.firstServer+`")].disks`, "4/4")
 	require.NotNil(t, f.disk(spare).GetDrain(), "the drain was cancelled")
 	f.smeshery("disk", "drain", spare, "--cancel", "--yes")
+}
+
+// The upgrade fails before it changes anything. The corrected one leaves the old pods their files.
+func (f farm) misspeltSetting(t *testing.T) {
+	configs := func() []string {
+		const line = `{range .items[*]}{.metadata.name} {.data}{"\n"}{end}`
+		selector := f.selector() + "," + componentLabel + "!=check"
+		return strings.Split(f.kubectl("get", "configmaps", "-l", selector, "--output=jsonpath="+line), "\n")
+	}
+	before := processes(f.lastingPods()...)
+	old := configs()
+	began := time.Now()
+	_, err := f.try(f.upgradeCommand("--set=config.smeshery.retain-epoch=50")...)
+	refusedAfter := since(began)
+	require.ErrorContains(t, err, "retain-epochs", "Helm shows the log of the check, which suggests the right name")
+	require.Equal(t, old, configs())
+	require.Equal(t, before, processes(f.lastingPods()...))
+
+	began = time.Now()
+	f.upgrade("--set=config.smeshery.retain-epochs=50")
+	checkedAfter := since(began)
+	require.Subset(t, configs(), old)
+	require.Empty(t, f.kubectl("get", "pods", "-l", componentLabel+"=check", "--output=name"))
+	f.awaitReady()
+	f.record("a misspelt setting", "refused after %v, and nothing changes; the corrected upgrade takes %v",
+		refusedAfter, checkedAfter)
 }
 
 // The drain begins just before the gap opens, and the server stays away until its identity has published.

@@ -47,16 +47,22 @@ are gone. It takes a list of the context, the number of the version, and the ver
 {{- end }}
 
 {{/*
-Fails if an upgrade skips a step of a rotation. Pods get their files at different times, so they would refuse each
-other meanwhile. It takes a list of the context and the data of the installed Secret.
+Not empty if an upgrade replaces the credentials at once. Running pods get their files at different times, and would
+refuse each other meanwhile, so they must stop. An older version is refused, because it means a forgotten value. It takes
+the chart's context.
 */}}
-{{- define "smeshery.checkRotation" -}}
-{{- $versions := toStrings (first .).Values.credentialVersions }}
-{{- with get (last .) "versions" | b64dec | splitList "," | compact }}
+{{- define "smeshery.replacesCredentials" -}}
+{{- $versions := toStrings .Values.credentialVersions }}
+{{- $name := print (include "smeshery.fullname" .) "-credentials" }}
+{{- $installed := and .Values.generateCredentials (lookup "v1" "Secret" (include "smeshery.namespace" .) $name).data }}
+{{- with get ($installed | default dict) "versions" | b64dec | splitList "," | compact }}
   {{- $isNextAccepted := has (first $versions) . }}
   {{- $isCurrentKept := has (first .) $versions }}
-  {{- if not (and $isNextAccepted $isCurrentKept) }}
-    {{- fail (printf "credentialVersions: [%s] cannot follow [%s]; keep that value, or rotate in three upgrades, such as [1,2], [2,1] and [2]" (join "," $versions) (join "," .)) }}
+  {{- if and $isNextAccepted $isCurrentKept }}
+  {{- else if gt (first $versions | atoi) (first . | atoi) -}}
+    true
+  {{- else }}
+    {{- fail (printf "credentialVersions: [%s] cannot follow [%s]; keep that value, or set a higher version to rotate" (join "," $versions) (join "," .)) }}
   {{- end }}
 {{- end }}
 {{- end }}

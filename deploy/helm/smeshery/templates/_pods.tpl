@@ -13,7 +13,6 @@
 
 {{/*
 The metadata of a pod, and the start of its spec. The dict may also have:
-  checksum    the pod is replaced when it changes
   affinity    the chart's rules as YAML, to which the user's are added
   separate    true for smeshery.separate, unless the user has other constraints
   checkpoint  not empty if the pod mounts the volume of the checkpoint
@@ -22,8 +21,7 @@ The metadata of a pod, and the start of its spec. The dict may also have:
 {{- $labels := include "smeshery.podLabels" . }}
 {{- $annotations := (include "smeshery.podValues" . | fromJson).podAnnotations | default dict }}
 {{- /* The operator replaces a pod for its annotations, but not for its labels. */}}
-{{- if (.w).role }}{{ $_ := set $annotations "checksum/labels" (sha256sum $labels) }}{{ end }}
-{{- with .checksum }}{{ $_ := set $annotations "checksum/config" . }}{{ end -}}
+{{- if (.w).role }}{{ $_ := set $annotations "checksum/labels" (sha256sum $labels) }}{{ end -}}
 metadata:
   labels: {{- fromJson $labels | toYaml | nindent 4 }}
   annotations: {{ toJson $annotations }}

@@ -1,7 +1,8 @@
 {{- if and (eq .Values.mode "split") .Values.generateCredentials }}
 {{- $name := print (include "smeshery.fullname" .) "-credentials" }}
 {{- $installed := (lookup "v1" "Secret" (include "smeshery.namespace" .) $name).data | default dict }}
-{{- include "smeshery.checkRotation" (list . $installed) }}
+{{- /* It refuses an older version. */}}
+{{- $_ := include "smeshery.replacesCredentials" . }}
 {{- $files := dict "versions" (join "," .Values.credentialVersions) }}
 
 {{- /* No pod mounts a version itself. Passwords and keys derive from its seed, so that a release can add services. */}}

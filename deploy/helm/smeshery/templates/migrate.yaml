@@ -75,7 +75,7 @@ spec:
         {{- if $c.checkpoint }}
         - {name: checkpoint, persistentVolumeClaim: {claimName: {{ $prefix }}-checkpoint}}
         {{- end }}
-        - {name: config, configMap: {name: {{ $prefix }}-state}}
+        - {name: config, configMap: {name: {{ include "smeshery.configMapName" (list . "state") }}}}
         {{- if .Values.snapshot.url }}
         - name: work
           {{- with .Values.snapshot.storage }}

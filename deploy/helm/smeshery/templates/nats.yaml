@@ -29,13 +29,7 @@ cluster {
 
 {{- if and (eq .Values.mode "split") (not .Values.nats.url) }}
 {{- $c := dict "root" . "name" "nats" "w" .Values.nats.server "image" "smeshery-full" "probes" (include "smeshery.natsProbes" .) }}
-{{- $_ := set $c "checksum" (include "smeshery.natsConfig" . | sha256sum) }}
 {{- $_ := merge $c (dict "affinity" (include "smeshery.spread" $c) "separate" true) }}
-apiVersion: v1
-kind: ConfigMap
-metadata: {{- include "smeshery.metadata" $c | nindent 2 }}
-data: {{- dict "nats.conf" (include "smeshery.natsConfig" .) | toYaml | nindent 2 }}
----
 apiVersion: v1
 kind: Service
 {{ include "smeshery.service" $c }}
@@ -79,7 +73,7 @@ kind: StatefulSet
             - {name: config, mountPath: /config, readOnly: true}
             - {name: secrets, mountPath: /secrets, readOnly: true}
       {{- include "smeshery.volumes" $c | indent 6 }}
-        - {name: config, configMap: {name: {{ include "smeshery.fullname" . }}-nats}}
+        - {name: config, configMap: {name: {{ include "smeshery.natsConfigMapName" . }}}}
         - name: secrets
           secret:
             secretName: {{ include "smeshery.fullname" . }}-credentials

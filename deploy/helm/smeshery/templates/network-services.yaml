@@ -1,30 +1,14 @@
-{{- $v := .Values }}{{ $prefix := include "smeshery.fullname" . }}{{ $keys := $v.networkServices.keySecret }}
+{{- $v := .Values }}{{ $keys := $v.networkServices.keySecret }}
 {{- $all := include "smeshery.networkServices" . | fromYaml }}
 {{- range $name, $w := $all }}
 {{- $stateful := ne $w.kind "certifier" }}
 {{- $c := dict "root" $ "name" $name "w" $w "image" ($stateful | ternary "smeshery-full" "smeshery") }}
-{{- $config := include (printf "smeshery.%sConfig" $w.kind) $c }}
-{{- $network := ternary (include "smeshery.networkJSON" $) "" $stateful }}
-{{- $_ := set $c "checksum" (print $config $network | sha256sum) }}
 {{- $_ := set $c "affinity" (include "smeshery.spread" $c) }}
 {{- $first := eq $name (first $w.siblings) }}
 {{- if $first }}
   {{- $budget := dict "root" $ "name" (print $w.kind "s") "w" $w "pods" (mul $w.replicas (len $w.siblings)) }}
   {{- include "smeshery.disruptionBudget" (set $budget "selector" (include "smeshery.siblings" $c)) }}
 {{- end }}
----
-apiVersion: v1
-kind: ConfigMap
-metadata: {{- include "smeshery.metadata" $c | nindent 2 }}
-data:
-  config.json: {{ quote $config }}
-  {{- with $network }}
-  {{- dict "network.json" . | toYaml | nindent 2 }}
-  {{- end }}
-  {{- if and (eq $w.kind "poet") $v.networkServices.certifier.url }}
-  {{- /* The checksum leaves it out, because a PoET follows this file without a restart. */}}
-  certifier.pub: {{ quote $v.networkServices.certifier.publicKey }}
-  {{- end }}
 ---
 apiVersion: apps/v1
 kind: {{ if $stateful }}StatefulSet{{ else }}Deployment{{ end }}
@@ -69,7 +53,7 @@ kind: {{ if $stateful }}StatefulSet{{ else }}Deployment{{ end }}
             - {name: shm, mountPath: /dev/shm}
             {{- end }}
       {{- include "smeshery.volumes" $c | indent 6 }}
-        - {name: config, configMap: {name: {{ $prefix }}-{{ $name }}}}
+        - {name: config, configMap: {name: {{ include "smeshery.configMapName" (list $ $name) }}}}
         - name: secrets
           projected:
             defaultMode: 0440

@@ -37,7 +37,7 @@ kind: Deployment
       {{- include "smeshery.volumes" $c | indent 6 }}
         - {name: data, persistentVolumeClaim: {claimName: {{ printf (ternary "%s-keys" "data-%s-node-0" $split) $prefix }}}}
         - {name: tmp, emptyDir: {}}
-        - {name: config, configMap: {name: {{ $prefix }}-{{ ternary "activation" "node" $split }}}}
+        - {name: config, configMap: {name: {{ include "smeshery.configMapName" (list . (ternary "activation" "node" $split)) }}}}
         {{- if $split }}
         - name: secrets
           projected:

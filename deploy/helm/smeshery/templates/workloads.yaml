@@ -5,21 +5,11 @@
 {{- $graceful := has $w.service (list "all" "gossip" "consensus" "state" "activation") }}
 {{- $advertise := and $w.ports.p2p $v.p2p.advertise | default list }}
 {{- $peerKeys := and $w.ports.p2p $v.p2p.keySecret }}
-{{- $files := dict "config.json" (include "smeshery.config" $c) "network.json" (include "smeshery.networkJSON" $) }}
-{{- range $i, $address := $advertise }}
-  {{- $_ := set $files (printf "%s-%s-%d.json" $prefix $name $i) (include "smeshery.config" (dict "root" $ "w" $w "advertise" $address)) }}
-{{- end }}
-{{- $_ := set $c "checksum" (toJson $files | sha256sum) }}
----
-apiVersion: v1
-kind: ConfigMap
-metadata: {{- include "smeshery.metadata" $c | nindent 2 }}
-data: {{- toYaml $files | nindent 2 }}
 {{- /* The first replica of activation has the volume of the toolbox. Each other one has a volume with copies of the keys. */}}
 {{- $parts := dict "" (int $w.replicas) }}
 {{- if and (eq $name "activation") (gt (int $w.replicas) 1) }}{{ $parts = dict "" 1 "-replica" (sub $w.replicas 1) }}{{ end }}
 {{- range $suffix, $replicas := $parts }}
-{{- $c := dict "root" $ "name" $name "w" $w "image" $image "checksum" $c.checksum "suffix" $suffix "copy" (ne $suffix "") }}
+{{- $c := dict "root" $ "name" $name "w" $w "image" $image "suffix" $suffix "copy" (ne $suffix "") }}
 {{- $first := and (eq $name "activation") (not $c.copy) }}
 {{- $stateful := and $w.storage (not $first) }}
 {{- $_ := set $c "checkpoint" (and $w.ports.bootstrap (include "smeshery.checkpointFile" $)) }}
@@ -117,7 +107,7 @@ kind: {{ $kind }}
         {{- if $c.checkpoint }}
         - {name: checkpoint, persistentVolumeClaim: {claimName: {{ $prefix }}-checkpoint}}
         {{- end }}
-        - {name: config, configMap: {name: {{ $prefix }}-{{ $name }}}}
+        - {name: config, configMap: {name: {{ include "smeshery.configMapName" (list $ $name) }}}}
         - {name: tmp, emptyDir: {}}
         - name: secrets
           projected:
