@@ -134,7 +134,11 @@ func (n *Node) run(ctx context.Context, m module) error {
 		<-watching.Done()
 	})
 	// A panic is an error here, so that the node stops if its service panics before it was ever ready.
-	return cmp.Or(actor.Safely(func() error { return instance.Run(serving) }), context.Cause(serving))
+	err = actor.Safely(func() error { return instance.Run(serving) })
+	if ctx.Err() == nil { // the reason for a stop decides about the restart, and not the error of the interrupted work
+		return cmp.Or(context.Cause(serving), err)
+	}
+	return cmp.Or(err, context.Cause(serving))
 }
 
 // poolConfig configures the connections of a service to Postgres.
