@@ -31,7 +31,13 @@ make_last_release() {
 
 suite_chaos() { ## crash, restore and copy whole nodes at random, and look for double signing
 	scripts/setup
-	go_test_verbose -timeout 0 -parallel 3 ./test/e2e/chaos -rounds "${ROUNDS:-2}" -seed "$seed"
+	go_test_verbose -timeout 0 -parallel 2 -run Sequences ./test/e2e/chaos -rounds "${ROUNDS:-2}" -seed "$seed"
+}
+
+# Each needs a restore or a restart within one epoch, for which the random sequences would leave too little CPU.
+suite_signing() { ## the known ways to sign twice, also without the protections, and restarts in a silent network
+	scripts/setup
+	go_test_verbose -parallel 3 -skip Sequences ./test/e2e/chaos -seed "$seed"
 }
 
 suite_differential() { ## send unusual objects to whole nodes, and compare with the verdicts of go-spacemesh
