@@ -6,6 +6,7 @@ import (
 	"os"
 	"path/filepath"
 	"regexp"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -127,10 +128,16 @@ func (f farm) misspeltSetting(t *testing.T) {
 	began := time.Now()
 	_, err := f.try(f.upgradeCommand("--set=config.smeshery.retain-epoch=50")...)
 	refusedAfter := since(began)
-	require.ErrorContains(t, err, "retain-epochs", "Helm shows the log of the check, which suggests the right name")
+	require.ErrorContains(t, err, "invalid keys: retain-epoch", "Helm shows the log of the check")
 	require.Equal(t, old, configs())
 	require.Equal(t, before, processes(f.lastingPods()...))
 
+	mounted := f.kubectl("get", "pods", "-l", f.selector()+","+componentLabel+"!=check",
+		"--output=jsonpath={..configMap.name}")
+	old = slices.DeleteFunc(old, func(config string) bool {
+		return !strings.Contains(mounted, strings.Fields(config)[0])
+	})
+	require.NotEmpty(t, old)
 	began = time.Now()
 	f.upgrade("--set=config.smeshery.retain-epochs=50")
 	checkedAfter := since(began)
