@@ -133,9 +133,15 @@ func (n *Node) run(ctx context.Context, m module) error {
 		defer deps.bus.Work().Begin("stopping for a restart", stopLimit)()
 		<-watching.Done()
 	})
+	return runUntilStopped(ctx, serving, instance)
+}
+
+// runUntilStopped runs a service until serving ends. If only this service was stopped, the reason decides about its
+// restart, and not the error of its interrupted work.
+func runUntilStopped(ctx, serving context.Context, instance service) error {
 	// A panic is an error here, so that the node stops if its service panics before it was ever ready.
-	err = actor.Safely(func() error { return instance.Run(serving) })
-	if ctx.Err() == nil { // the reason for a stop decides about the restart, and not the error of the interrupted work
+	err := actor.Safely(func() error { return instance.Run(serving) })
+	if ctx.Err() == nil {
 		return cmp.Or(context.Cause(serving), err)
 	}
 	return cmp.Or(err, context.Cause(serving))
