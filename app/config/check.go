@@ -132,7 +132,7 @@ func (c *checker) servers() {
 		"smeshery.database": c.Smeshery.Database, "smeshery.database-admin": c.Smeshery.DatabaseAdmin,
 	} {
 		if text != "" {
-			if _, err := pgconn.ParseConfig(text); c.Unexcused(err) != nil {
+			if _, err := pgconn.ParseConfig(text); c.IgnoreMissingFile(err) != nil {
 				c.add(path, "%v; expected a URL such as postgres://127.0.0.1/smeshery?passfile=/etc/smeshery/pass", err)
 			}
 		}

@@ -19,8 +19,8 @@ func (c *Config) TLS() mtls.Files {
 	return mtls.Files{CA: c.API.TLSCACert, Cert: c.API.TLSCert, Key: c.API.TLSKey}
 }
 
-// Unexcused returns the error of reading a file that a setting names; nil if AllowMissingFiles excuses it.
-func (c *Config) Unexcused(err error) error {
+// IgnoreMissingFile returns err, or nil if it is about a missing file and AllowMissingFiles is set.
+func (c *Config) IgnoreMissingFile(err error) error {
 	if c.AllowMissingFiles && errors.Is(err, fs.ErrNotExist) {
 		return nil
 	}
@@ -45,7 +45,7 @@ func (c *checker) tls() {
 		return
 	}
 	switch _, err := c.TLS().Load(); {
-	case c.Unexcused(err) == nil:
+	case c.IgnoreMissingFile(err) == nil:
 	case errors.Is(err, mtls.ErrCA):
 		c.add("api.grpc-tls-ca-cert", "%v", err)
 	default:
@@ -56,7 +56,7 @@ func (c *checker) tls() {
 // natsFiles checks the files for connections to NATS with TLS.
 func (c *checker) natsFiles() {
 	if path := c.Smeshery.NATSTLSCACert; path != "" {
-		if _, err := mtls.CertPool(path); c.Unexcused(err) != nil {
+		if _, err := mtls.CertPool(path); c.IgnoreMissingFile(err) != nil {
 			c.add("smeshery.nats-tls-ca-cert", "%v", err)
 		}
 	}
@@ -69,7 +69,7 @@ func (c *checker) natsFiles() {
 	case key == "":
 		c.add("smeshery.nats-tls-key", "missing: --nats-tls-cert requires it")
 	default:
-		if _, err := textfile.KeyPair(cert, key); c.Unexcused(err) != nil {
+		if _, err := textfile.KeyPair(cert, key); c.IgnoreMissingFile(err) != nil {
 			c.add("smeshery.nats-tls-cert", "%v", err)
 		}
 	}
@@ -102,7 +102,7 @@ func (c *checker) operators() {
 			"their certificates")
 	}
 	if path := c.Smeshery.PrivateCA; path != "" {
-		if _, err := os.Stat(path); c.Unexcused(err) != nil {
+		if _, err := os.Stat(path); c.IgnoreMissingFile(err) != nil {
 			c.add(ca, "%v", err)
 		}
 	}

@@ -45,21 +45,21 @@ func Check(s *config.Config) error {
 		}
 	}
 	api := cfg.api()
-	if err := unexcused(s, api.Validate()); err != nil {
+	if err := ignoreMissingFiles(s, api.Validate()); err != nil {
 		return fmt.Errorf("section api: %w", err)
 	}
 	return nil
 }
 
-// unexcused applies s.Unexcused to each of the errors that err joins.
-func unexcused(s *config.Config, err error) error {
+// ignoreMissingFiles applies s.IgnoreMissingFile to each of the errors that err joins.
+func ignoreMissingFiles(s *config.Config, err error) error {
 	joined, isJoined := err.(interface{ Unwrap() []error })
 	if !isJoined || !s.AllowMissingFiles {
-		return s.Unexcused(err)
+		return s.IgnoreMissingFile(err)
 	}
 	var left []error
 	for _, err := range joined.Unwrap() {
-		left = append(left, unexcused(s, err))
+		left = append(left, ignoreMissingFiles(s, err))
 	}
 	return errors.Join(left...)
 }

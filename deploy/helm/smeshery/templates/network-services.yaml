@@ -1,8 +1,9 @@
 {{- $v := .Values }}{{ $keys := $v.networkServices.keySecret }}
 {{- $all := include "smeshery.networkServices" . | fromYaml }}
+{{- $configured := include "smeshery.configured" . | fromYaml }}
 {{- range $name, $w := $all }}
 {{- $stateful := ne $w.kind "certifier" }}
-{{- $c := dict "root" $ "name" $name "w" $w "image" ($stateful | ternary "smeshery-full" "smeshery") }}
+{{- $c := dict "root" $ "name" $name "w" $w "image" (get $configured $name).image }}
 {{- $_ := set $c "affinity" (include "smeshery.spread" $c) }}
 {{- $first := eq $name (first $w.siblings) }}
 {{- if $first }}

@@ -3,7 +3,7 @@ Services with different schemas or protocols cannot run together, and a rollout 
 a new one is ready, a new one waits for the migration, and that waits for the old ones. A StatefulSet has no strategy that
 stops all its pods. So these hooks have the names of the outdated workloads. Helm deletes each workload to make room for
 its hook, deletes the hook, and creates the workload again with the rest of the release. The claims stay.
-They also end all sessions when the credentials are replaced.
+They also stop the pods when the credentials are replaced in one upgrade.
 */}}
 {{- if .Release.IsUpgrade }}
 {{- $prefix := include "smeshery.fullname" . }}

@@ -1,6 +1,7 @@
 {{- $v := .Values }}{{ $prefix := include "smeshery.fullname" . }}
+{{- $configured := include "smeshery.configured" . | fromYaml }}
 {{- range $name, $w := include "smeshery.workloads" . | fromYaml }}
-{{- $image := eq $w.service "all" | ternary "smeshery-full" "smeshery" }}
+{{- $image := (get $configured $name).image }}
 {{- $c := dict "root" $ "name" $name "w" $w "image" $image }}
 {{- $graceful := has $w.service (list "all" "gossip" "consensus" "state" "activation") }}
 {{- $advertise := and $w.ports.p2p $v.p2p.advertise | default list }}
