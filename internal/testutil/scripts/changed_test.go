@@ -34,7 +34,7 @@ func TestChanged_SelectsTheChecksOfAPath(t *testing.T) {
 		"docs/concepts/signing.md":                         "",
 		"pkg/hare/hare_test.go":                            "",
 		"pkg/hare/hare.go":                                 "differential byzantine",
-		"services/activation/internal/keys/guard/guard.go": "chaos system multinode race-services",
+		"services/activation/internal/keys/guard/guard.go": "chaos signing system multinode race-services",
 	} {
 		r, base := withPaths(t)
 		require.Empty(t, r.changed(base))
