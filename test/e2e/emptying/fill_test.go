@@ -2,7 +2,6 @@ package emptying
 
 import (
 	"slices"
-	"strings"
 	"testing"
 	"time"
 
@@ -42,25 +41,30 @@ func TestDryRun_OfFillAndCheck(t *testing.T) {
 	s.join(s.from)
 
 	// The first identity shows the speed of the machine. Each fill has one identity, because a worker computes real
-	// identities one after another, but such small ones side by side.
+	// identities one after another, but such small ones side by side. On the same disk, their checks do not overlap.
 	s.cli.Run("disk", "fill", "old:d1", "--units", "3", "--count", "1", "--yes")
 	s.awaitTasks(contract.PostInit)
-	s.compareWithDryRun(contract.PostInit, "disk", "fill", "old:d2", "--units", "4", "--count", "1", "--yes")
+	s.compareWithDryRun(contract.PostInit, "disk", "fill", "old:d1", "--units", "4", "--count", "1", "--yes")
 
-	check := []string{"identity", "check-data", "old-d2*", "--percent", "100"}
-	s.Await("a sample has shown the speed of the machine", func() bool { return s.isMeasured(check) })
-	s.compareWithDryRun(contract.PostCheck, check...)
+	s.awaitUndisturbedSample()
+	s.compareWithDryRun(contract.PostCheck, "identity", "check-data", "old-d1-0002*", "--percent", "100")
 }
 
-// isMeasured reports whether the dry run of a command names no assumption.
-func (s *site) isMeasured(command []string) bool {
-	args := slices.Concat(command, []string{"--dry-run", "--data-dir", s.node.Dir})
-	return !strings.Contains(harness.Stdout(s.T, args...), "assumes")
+// awaitUndisturbedSample waits for a sample that shows the speed of the machine. The first sample of an identity does
+// not, because it shares the cores with what follows the initial proof.
+func (s *site) awaitUndisturbedSample() {
+	s.Await("the initial proofs and the first samples have ended", func() bool {
+		isNew := func(i *pb.Identity) bool { return i.State != pb.IdentityState_waiting_for_window }
+		return !slices.ContainsFunc(s.identities(), isNew) && len(s.work().Queue) == 0
+	})
+	s.awaitTasks(contract.PostCheck)
 }
 
 // compareWithDryRun runs a command, and waits for its tasks.
 func (s *site) compareWithDryRun(kind contract.TaskKind, command ...string) {
-	announced := announcedTime(s.T, s.cli.Run(append(command, "--dry-run")...))
+	dryRun := s.cli.Run(append(command, "--dry-run")...)
+	require.NotContains(s, dryRun, "typical", "the dry run has not used a measurement")
+	announced := announcedTime(s.T, dryRun)
 	began := time.Now()
 	s.cli.Run(command...)
 	s.awaitTasks(kind)
