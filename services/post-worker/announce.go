@@ -53,7 +53,7 @@ func (s *Service) watch(ctx context.Context, d *disk) {
 			close(done)
 		}
 		if d.offeredSecret() != secretBefore { // the queue may have tasks for the disk that is now there
-			s.wakeLanes()
+			s.wakeLanesOf(contract.TaskKinds())
 		}
 		w.noteRefusal(err)
 		failure := err

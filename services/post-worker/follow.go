@@ -3,7 +3,6 @@ package postworker
 import (
 	"context"
 	"errors"
-	"slices"
 	"time"
 
 	"github.com/smeshery/smeshery/internal/contract"
@@ -40,11 +39,7 @@ func (s *Service) follow(ctx context.Context) {
 
 func (s *Service) actOn(notice *contract.WorkerNotice) {
 	s.hasNews.Store(true)
-	for _, l := range s.lanes {
-		if slices.Contains(notice.Work, l.kind) {
-			l.notified.Notify()
-		}
-	}
+	s.wakeLanesOf(notice.Work)
 	if notice.DiskRequested {
 		s.reportNow.Notify()
 	}

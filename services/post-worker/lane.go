@@ -44,10 +44,25 @@ func (l *lane) noteJobEnded() {
 	}
 }
 
-// wakeLanes makes all lanes ask for tasks.
-func (s *Service) wakeLanes() {
+// kindsWaitingFor returns the other kinds of tasks that can begin because a job has ended.
+func (s *Service) kindsWaitingFor(ended *job) []contract.TaskKind {
+	provesThere := func(j *job) bool { return j.disk == ended.disk && j.task.Kind == contract.PostProve }
+	switch kind := ended.task.Kind; {
+	case kind == contract.PostRehearse:
+		return []contract.TaskKind{contract.PostCheck, contract.K2Pow}
+	case kind == contract.PostProve && !s.running.has(provesThere): // most other work waits for the proofs of its disk
+		return contract.TaskKinds()
+	default:
+		return nil
+	}
+}
+
+// wakeLanesOf makes the lanes of some kinds ask for tasks.
+func (s *Service) wakeLanesOf(kinds []contract.TaskKind) {
 	for _, l := range s.lanes {
-		l.notified.Notify()
+		if slices.Contains(kinds, l.kind) {
+			l.notified.Notify()
+		}
 	}
 }
 
@@ -75,10 +90,7 @@ func (s *Service) runLane(ctx, background context.Context, l *lane) {
 				s.runJob(background, j)
 				j.returned.Store(true)
 				l.noteJobEnded()
-				wasProof := l.kind == contract.PostProve || l.kind == contract.PostRehearse
-				if wasProof && !s.running.isProving(j.disk) { // most other work waits for the proofs of its disk
-					s.wakeLanes()
-				}
+				s.wakeLanesOf(s.kindsWaitingFor(j))
 			})
 		}
 		pause := actor.OnBeat(time.Now(), s.cfg.Poll)

@@ -60,3 +60,17 @@ func TestLane_AsksForManyProofsAtOnceAfterItWasFull(t *testing.T) {
 	}
 	require.Equal(t, 13, requests)
 }
+
+func TestLane_IsWokenByTheJobsThatItWaitsFor(t *testing.T) {
+	s, first, second := &Service{running: newRunning()}, new(disk), new(disk)
+	jobOn := func(d *disk, id uint64, kind contract.TaskKind) *job {
+		return &job{task: &contract.Task{ID: id, Kind: kind}, mount: mount{disk: d}}
+	}
+	s.running.add(jobOn(first, 1, contract.PostProve))
+	s.running.add(jobOn(second, 2, contract.PostRehearse))
+	require.Empty(t, s.kindsWaitingFor(jobOn(first, 3, contract.PostProve)), "its disk has another proof")
+	require.Equal(t, contract.TaskKinds(), s.kindsWaitingFor(jobOn(second, 4, contract.PostProve)))
+	require.Equal(t, []contract.TaskKind{contract.PostCheck, contract.K2Pow},
+		s.kindsWaitingFor(jobOn(second, 2, contract.PostRehearse)))
+	require.Empty(t, s.kindsWaitingFor(jobOn(second, 5, contract.PostCheck)))
+}
