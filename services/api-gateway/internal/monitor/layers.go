@@ -48,6 +48,12 @@ func readTip(ctx context.Context, q store.Querier, progress node.Status) (tip, e
 		if layer.Number >= firstShown {
 			out.layers = append(out.layers, layer)
 		}
+		if wire.LayerID(layer.Number) == progress.Applied {
+			out.stateRoot = layer.StateRoot
+		}
+	}
+	if out.stateRoot != "" {
+		return out, nil
 	}
 	lastApplied, err := state.AppliedBetween(ctx, q, progress.Applied, progress.Applied)
 	if err != nil {
