@@ -158,6 +158,8 @@ func TestConsole_ShowsAndExportsAStatement(t *testing.T) {
 		"acme,10,14,8,0.000000053,0.000000008,a.key b.key\nbolt,10,14,2,0.000000002,0.000000002,a.key\n"+
 		",10,14,5,0.0000005,0.000000005,c.key\n", "GET /statement.csv?by=customer&from=2&to=2")
 	v.expect(409, "only the layers up to 15 are final", "GET /statement?to=3")
+	v.expect(409, `<input name="to" value="3"`, "GET /statement?to=3") // the form stays, so that it can be corrected
+	v.expect(400, `<input name="from" value="x"`, "GET /statement?from=x")
 	v.expect(400, "cannot group by", "GET /statement?by=%3Cb%3E")
 	v.expect(400, "an epoch up to 2", "GET /statement?from=3&to=2")
 	v.expect(200, "customer=bolt</a>", "GET /identities?q=customer%3Dbolt")

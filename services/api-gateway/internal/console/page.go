@@ -30,6 +30,9 @@ func (c *Console) withQueryTimeout(r *request) (context.Context, context.CancelF
 // loader returns the data of a page. Its errors may have a code of gRPC.
 type loader func(context.Context, *request) (any, error)
 
+// correctable is the data of a page that shows why a request was refused, beside the form that can correct it.
+type correctable interface{ refuse(reason string) }
+
 // page is a view with an address.
 type page struct {
 	template, title, section string
@@ -119,10 +122,15 @@ func (c *Console) load(r *request, p page) *frame {
 	data, err := p.load(ctx, r)
 	f.Data = data
 	err = cmp.Or(r.parseErr, err)
-	if err != nil {
-		f.template = "error"
-		f.Data = status.Convert(err).Message()
-		f.code, f.Title = describe(err)
+	if err == nil {
+		return f
+	}
+	code, title := describe(err)
+	f.code = code
+	if form, ok := data.(correctable); ok && !f.IsUnavailable() {
+		form.refuse(status.Convert(err).Message())
+	} else {
+		f.template, f.Title, f.Data = "error", title, status.Convert(err).Message()
 	}
 	return f
 }

@@ -33,7 +33,11 @@ type statementView struct {
 	// AllRows, Rewards and Amount include the rows that are not shown.
 	AllRows         uint32
 	Rewards, Amount uint64
+	// Refusal replaces the rows.
+	Refusal string
 }
+
+func (v *statementView) refuse(reason string) { v.Refusal = reason }
 
 // statementRequest reads the form. Its range is in epochs.
 func (c *Console) statementRequest(r *request) (*statementView, *pb.ExportStatementRequest) {
@@ -64,7 +68,7 @@ func (c *Console) statementRequest(r *request) (*statementView, *pb.ExportStatem
 func (c *Console) statement(ctx context.Context, r *request) (any, error) {
 	v, in := c.statementRequest(r)
 	if r.parseErr != nil {
-		return nil, r.parseErr
+		return v, r.parseErr
 	}
 	all, err := r.snapshot.Matching(new(pb.ListIdentitiesRequest))
 	if err != nil {
