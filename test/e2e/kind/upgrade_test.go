@@ -49,7 +49,10 @@ func (n testnet) upgradeRelease(t *testing.T) {
 		tested.smeshery("reward", "set-coinbase", n.addressOf("other.json"))
 	}
 	_, storedEpoch := n.split().awaitRegistration(n.identity())
-	layer := n.split().status().AppliedLayer - 2 // the tortoise has verified it
+	layer := n.firstLayer // the nodes have earned by then
+	for _, tested := range n.tested() {
+		n.await("the first rewards are verified", func() bool { return tested.status().AppliedLayer >= layer+2 })
+	}
 	before := make(map[string]stored)
 	for _, tested := range n.tested() {
 		before[tested.release] = tested.stored(t, layer, storedEpoch-1)
