@@ -102,7 +102,7 @@ func runServices(
 	}
 	warnings, err := node.CheckMachine(ctx, cfg)
 	if err != nil {
-		return err
+		return startFailed(ctx, err)
 	}
 	if err := saveDownload(ui, cfg); err != nil {
 		return err

@@ -68,7 +68,7 @@ func prepareNode(ctx context.Context, ui *terminal.UI, cfg *config.Config) error
 	dir, err := datadir.Prepare(cfg, time.Now(), rand.Reader, (*config.Config).CheckInherited, node.Check, checkMachine,
 		func(cfg *config.Config) error { return checkPorts(ctx, cfg) })
 	if err != nil {
-		return err
+		return startFailed(ctx, err)
 	}
 	defer dir.Close()
 	if err := saveDownload(ui, dir.Config); err != nil {

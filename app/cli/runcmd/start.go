@@ -3,7 +3,6 @@ package runcmd
 import (
 	"cmp"
 	"context"
-	"errors"
 	"fmt"
 	"log/slog"
 	"net"
@@ -83,9 +82,10 @@ func checkPorts(ctx context.Context, cfg *config.Config) error {
 	return nil
 }
 
-// startFailed returns the result of a command whose node did not start. A stop during the start is no failure.
+// startFailed returns the result of a command whose node did not start. A stop during the start is no failure, whatever
+// error it has caused in a connection or a child process.
 func startFailed(ctx context.Context, err error) error {
-	if ctx.Err() != nil && errors.Is(err, context.Cause(ctx)) {
+	if ctx.Err() != nil {
 		return nil
 	}
 	return err
