@@ -37,10 +37,13 @@ func TestDisks(t *testing.T) {
 	w.await(fresh, func() bool { return fresh.Status.Initialized == api.Complete && fresh.Status.Disk == "rack:new" })
 
 	old := newIdentity("old")
-	w.mount("old")
-	labels := w.bringData(old, "mnt/old/any/layout", genesis)
+	// The worker searches a disk as soon as it appears, so the data has to be complete by then.
+	elsewhere := filepath.Join(w.dir, "elsewhere")
+	w.mountAt(elsewhere, "-t", "tmpfs", "-o", "size=8g", "old")
+	labels := w.bringData(old, "elsewhere/any/layout", genesis)
 	before, err := os.Stat(labels)
 	require.NoError(t, err)
+	w.mountAt(filepath.Join(w.diskRoot(), "old"), "--bind", elsewhere)
 	w.create(old)
 	w.confirm(old)
 	w.await(old, func() bool { return old.Status.Initialized == api.Complete && old.Status.Disk == "rack:old" })
@@ -92,9 +95,13 @@ func (w *world) addServer() *api.StoragePool {
 
 // mount gives the server an empty disk.
 func (w *world) mount(name string) {
-	dir := filepath.Join(w.diskRoot(), name)
+	w.mountAt(filepath.Join(w.diskRoot(), name), "-t", "tmpfs", "-o", "size=8g", name)
+}
+
+// mountAt creates a mount point, and runs mount for it with the arguments.
+func (w *world) mountAt(dir string, args ...string) {
 	require.NoError(w.t, os.Mkdir(dir, 0o755))
-	w.run("mount", "-t", "tmpfs", "-o", "size=8g", name, dir)
+	w.run("mount", append(args, dir)...)
 	w.t.Cleanup(func() { w.run("umount", "-l", dir) })
 }
 
