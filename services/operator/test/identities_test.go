@@ -213,11 +213,11 @@ func testMistakes(w *world) {
 	}
 }
 
-// What the chart generates stays the same.
+// What the chart generates stays the same. This cluster has no kubelet, so the pods of hooks would never run.
 func testUpgrade(w *world) {
 	upgrade := func() map[string][]byte {
 		w.run("helm", "upgrade", release, chart, "--kubeconfig", w.kubeconfig, "--namespace", namespace,
-			"--reuse-values",
+			"--reuse-values", "--no-hooks",
 			"--set", "certificateSecret=tls,postServices.caSecret=tls,postServices.generateFor={node.example}")
 		return w.secret("tls").Data
 	}
