@@ -203,13 +203,19 @@ func (c *cluster) settle() {
 	})
 }
 
-// awaitATXs waits until each identity has published in an epoch or later.
+// awaitATXs waits until each identity has published in an epoch or later, and the founder has stored that ATX. The
+// observer serves nothing, so no restored node could learn of an ATX that only the observer has.
 func (c *cluster) awaitATXs(epoch wire.EpochID) {
 	c.t.Helper()
 	waiter := harness.Waiter{Test: c.t, Timeout: 4 * c.w.period, Interval: 100 * time.Millisecond}
 	for _, key := range c.keys {
 		waiter.Await(fmt.Sprintf("%s has an ATX in epoch %d", key.Name, epoch), func() bool {
-			return c.w.observer.Last(key.Key.NodeID()).PublishEpoch >= epoch || len(c.w.observer.Proofs()) > 0
+			if len(c.w.observer.Proofs()) > 0 {
+				return true
+			}
+			id := key.Key.NodeID()
+			last := c.w.observer.Last(id).PublishEpoch
+			return last >= epoch && c.w.founder.SmeshersIn(uint32(last))[string(id[:])] > 0
 		})
 	}
 	c.w.requireNoProof(c.t)
