@@ -22,8 +22,9 @@ type scenario struct {
 
 const (
 	shortEpoch = 8
-	// longEpoch has enough layers for a restore and a start.
-	longEpoch = 16
+	// longEpoch has enough layers for a restore and a start within its first half. After that, a restored node drops
+	// its challenge as expired, and could not sign twice even without the protections.
+	longEpoch = 24
 )
 
 // faultsOfHistory need a node that respects the ATXs that its identities have published.
