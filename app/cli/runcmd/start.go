@@ -86,7 +86,7 @@ func checkPorts(ctx context.Context, cfg *config.Config) error {
 // error it has caused in a connection or a child process.
 func startFailed(ctx context.Context, err error) error {
 	if ctx.Err() != nil {
-		return nil
+		return nil //nolint:nilerr // the stop was requested
 	}
 	return err
 }
