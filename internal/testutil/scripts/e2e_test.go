@@ -15,10 +15,12 @@ const (
 	suitesFile = "test/e2e/suites.bash"
 )
 
-// threeSuites returns a repository whose suite b fails in its middle until the file "mended" exists.
+// threeSuites returns a repository whose suite b fails in its middle until the file "mended" exists. The
+// suites a and c are short.
 func threeSuites(t *testing.T) *repository {
 	r := newRepository(t, "e2e")
-	r.write(suitesFile, "suite_a() { ## first\necho a >>ran\n}\n"+
+	r.write(suitesFile, "short_suites=(a c)\n"+
+		"suite_a() { ## first\necho a >>ran\n}\n"+
 		"suite_b() { ## second\necho b >>ran; test -e mended; true\n}\n"+
 		"suite_c() { ## third\necho c >>ran\n}\n")
 	return r
@@ -64,10 +66,10 @@ func TestE2E_AllResumesOnlyOnTheSameCommit(t *testing.T) {
 	require.Equal(t, "abc", r.ran())
 }
 
-func TestE2E_HashSelectsEachSuite(t *testing.T) {
+func TestE2E_HashSelectsEachShortSuite(t *testing.T) {
 	r := threeSuites(t)
 	r.env = append(r.env, "PATH="+filepath.Join(r.dir, "bin")+":"+os.Getenv("PATH"))
-	for hash, suite := range map[string]string{"ffffffff": "a", "0000000a": "b", "00000008": "c"} {
+	for hash, suite := range map[string]string{"ffffffff": "c", "0000000a": "a", "00000008": "a"} {
 		r.write("bin/git", "#!/bin/sh\necho "+hash+strings.Repeat("e", 32)+"\n")
 		require.Equal(t, suite, r.succeeds(e2e, "select"))
 	}
@@ -87,6 +89,10 @@ func TestE2E_ListsEachSuiteOfTheProject(t *testing.T) {
 		require.NoError(t, err)
 		require.Subset(t, strings.Fields(string(out)), suitesOfProject(t))
 	}
+}
+
+func TestSuites_TheShortOnesExist(t *testing.T) {
+	require.Subset(t, suitesOfProject(t), wordsOf(t, suitesFile, `(?m)^short_suites=\(([^)]+)\)`))
 }
 
 // The tests of these packages skip without the build tag, so only a suite runs them.
