@@ -7,9 +7,6 @@ import (
 	"encoding/base64"
 	"encoding/json"
 	"maps"
-	"net/http"
-	"net/http/httptest"
-	"os"
 	"strings"
 	"testing"
 
@@ -120,51 +117,4 @@ func TestUpgrade_StopsNothingForServersThatMayLackTLS(t *testing.T) {
 		require.Contains(t, refusal(t, flags+" --set "+without+upgradeOf(t, installed)), "now requires verified TLS")
 		require.Contains(t, hooks(t, installed, flags+" --set "+without+","+optOut), "Deployment/n-state")
 	}
-}
-
-// upgradeOf returns the flags with which helm renders an upgrade of the installed objects.
-func upgradeOf(t *testing.T, installed manifests) string {
-	return " --kubeconfig " + os.DevNull + " --kube-apiserver " + serve(t, installed) + " --is-upgrade --dry-run=server"
-}
-
-// serve returns the URL of as much of an API server as the function lookup of Helm needs.
-func serve(t *testing.T, installed manifests) string {
-	plural := func(kind string) string { return strings.ToLower(kind) + "s" }
-	resource := func(kind string) object { return object{"kind": kind, "name": plural(kind), "namespaced": true} }
-	replies := map[string]object{
-		"/api/v1": {
-			"resources": []object{
-				resource("Secret"), resource("PersistentVolumeClaim"), resource("Pod"), resource("ConfigMap"),
-				resource("ServiceAccount"),
-			},
-		},
-		"/apis/apps/v1": {"resources": []object{resource("Deployment"), resource("StatefulSet")}},
-	}
-	for _, kind := range []string{"PersistentVolumeClaim", "Pod"} {
-		replies["/api/v1/namespaces/default/"+plural(kind)] = object{
-			"apiVersion": "v1", "kind": kind + "List", "items": installed.kind(kind),
-		}
-	}
-	const extensions = "/apis/apiextensions.k8s.io/v1"
-	replies[extensions] = object{"resources": []object{{"kind": definitionKind, "name": plural(definitionKind)}}}
-	const core, apps = "/api/v1/namespaces/default", "/apis/apps/v1/namespaces/default"
-	for kind, path := range map[string]string{
-		"Secret": core, "Pod": core, "Deployment": apps, "StatefulSet": apps, definitionKind: extensions,
-		"ConfigMap": core, "ServiceAccount": core,
-	} {
-		for _, o := range installed.kind(kind) {
-			replies[path+"/"+plural(kind)+"/"+o.at("metadata", "name").(string)] = o
-		}
-	}
-	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-		reply, found := replies[r.URL.Path]
-		if !found {
-			http.NotFound(w, r)
-			return
-		}
-		w.Header().Set("Content-Type", "application/json")
-		_ = json.NewEncoder(w).Encode(reply)
-	}))
-	t.Cleanup(server.Close)
-	return server.URL
 }
