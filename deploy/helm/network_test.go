@@ -109,7 +109,8 @@ func TestChart_UpgradeRestartsOneOfEachKind(t *testing.T) {
 	for kind, names := range map[string][]any{
 		"poets": {"poet-late", "poet-main"}, "bootnodes": {"bootnode-0", "bootnode-1"},
 	} {
-		require.Nil(t, m[fmt.Sprint("StatefulSet/n-", names[0])].at("spec", "updateStrategy"))
+		require.Equal(t, object{"type": "RollingUpdate", "rollingUpdate": object{"partition": 0}},
+			m[fmt.Sprint("StatefulSet/n-", names[0])].at("spec", "updateStrategy"))
 		require.Equal(t, object{"type": "OnDelete", "rollingUpdate": nil},
 			m[fmt.Sprint("StatefulSet/n-", names[1])].at("spec", "updateStrategy"))
 		require.Equal(t, names,

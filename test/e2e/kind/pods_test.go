@@ -43,7 +43,8 @@ func (n testnet) values(t *testing.T) {
 	require.NoError(t, err)
 	for _, file := range append(files, chart+"/examples/standalone.yaml", chart+"/examples/datacenter.yaml") {
 		manifest := dry.helm("template", dry.release, chart, "--kube-version=1.30.0", "-f", base, "-f", file, existing)
-		_, err := n.pipe(manifest, "kubectl", "apply", "--dry-run=server", "--warnings-as-errors", "--filename=-")
+		_, err := n.pipe(manifest, "kubectl", "apply", "--server-side", "--dry-run=server", "--warnings-as-errors",
+			"--filename=-")
 		assert.NoError(t, err, file)
 	}
 }

@@ -17,9 +17,11 @@ kind: {{ if $stateful }}StatefulSet{{ else }}Deployment{{ end }}
   replicas: {{ int $w.replicas }}
   {{- if $stateful }}
   {{- include "smeshery.stateful" (merge (dict "serviceSuffix" "-metrics") $c) | nindent 2 }}
-  {{- if not $first }}
-  {{- /* An upgrade restarts one of each kind (docs/design/kubernetes.md).
-  The null removes the default that an existing StatefulSet has. */}}
+  {{- /* An upgrade restarts one of each kind (docs/design/kubernetes.md). OnDelete forbids rollingUpdate. Server-side
+  apply removes that field only if the chart has set it, and client-side apply removes its default only for a null. */}}
+  {{- if $first }}
+  updateStrategy: {type: RollingUpdate, rollingUpdate: {partition: 0}}
+  {{- else }}
   updateStrategy: {type: OnDelete, rollingUpdate: null}
   {{- end }}
   {{- else }}
