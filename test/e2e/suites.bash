@@ -1,8 +1,8 @@
 # The end-to-end suites. `make e2e SUITE=NAME` runs the function suite_NAME in the root of the repository. Each suite
-# installs what it needs. suites.paths has the paths that select it.
+# installs what it needs, and should end within 25 minutes on two cores. suites.paths has the paths that select it.
 
-# Each commit on main runs one of these after the quick checks, which take half of its hour. So a suite belongs here if it
-# ends within 15 minutes on two cores, including what it builds.
+# Each commit on main runs one of these after the quick checks, which take half of its hour. So a suite belongs here if
+# it takes at most about 15 minutes on two cores, and builds no images.
 short_suites=(
 	byzantine conformance console differential faults kernels operator outages pause proving rotation tutorials upgrade
 )
