@@ -1,8 +1,8 @@
 # The end-to-end suites. `make e2e SUITE=NAME` runs the function suite_NAME in the root of the repository. Each suite
 # installs what it needs, and should end within 25 minutes on two cores. suites.paths has the paths that select it.
 
-# Each commit on main runs one of these after the quick checks, which take half of its hour. So a suite belongs here if
-# it takes at most about 15 minutes on two cores, and builds no images.
+# CI runs one of these for each commit on main. A run must end within an hour, and the other checks take half of that.
+# So list only suites that take about 15 minutes or less on two cores, and build no images.
 short_suites=(
 	byzantine conformance console differential faults kernels operator outages pause proving rotation tutorials upgrade
 )
@@ -97,7 +97,7 @@ suite_rotation() { ## rotate the credentials and replace the servers of a node w
 
 suite_leases() { ## hold the leases of 100,000 identities beside a snapshot of 30 minutes, and measure the WAL
 	scripts/setup
-	go_test_verbose -timeout 0 -short ./services/activation -snapshot "${SNAPSHOT:-30m}"
+	go_test_verbose -timeout 0 -short ./services/activation -snapshot 30m
 }
 
 # Whole nodes.
@@ -112,7 +112,7 @@ suite_soak() { ## run 200 short epochs in half an hour, and report the growth of
 	scripts/setup
 	rm -rf "$profiles"
 	mkdir -p "$profiles"
-	go_test_verbose -timeout 0 -artifacts -outputdir "$profiles" ./test/e2e/soak -epochs "${EPOCHS:-200}"
+	go_test_verbose -timeout 0 -artifacts -outputdir "$profiles" ./test/e2e/soak
 }
 
 suite_pause() { ## stop a standalone network for a night, a month and a year
