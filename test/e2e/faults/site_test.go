@@ -88,7 +88,7 @@ func newSite(t *testing.T, prepare func(*site)) *site {
 	s.api = pb.NewNodeServiceClient(s.node.Operator())
 	s.Await("all identities have an ATX", func() bool {
 		all, err := s.api.ListIdentities(s.Context(), new(pb.ListIdentitiesRequest))
-		lacksATX := func(i *pb.Identity) bool { return len(i.Income) == 0 }
+		lacksATX := func(i *pb.Identity) bool { return i.LastAtx == nil }
 		return err == nil && len(all.Identities) > 0 && !slices.ContainsFunc(all.Identities, lacksATX)
 	})
 	return s
