@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"net/http"
 	"net/url"
+	"os"
 	"strings"
 	"testing"
 
@@ -14,8 +15,13 @@ import (
 
 // TestTutorial checks what a newcomer gets from `make kind`.
 func TestTutorial(t *testing.T) {
-	c := open(t).Start()
+	c := open(t)
 	require.Equal(t, defaultName, c.name, "only the default cluster has the ports and the paths of the tutorial")
+	// The page deletes this directory only in its last step, and fails if the wallet in it exists.
+	const files = ".build/farm"
+	require.NoDirExists(t, files, "the tutorial creates this directory; move or delete yours")
+	t.Cleanup(func() { require.NoError(t, os.RemoveAll(files)) })
+	c = c.Start()
 	n := startTestnet(t, c, c.workingTree(), quickTimes)
 	n.scenario(t, "Addresses", testnet.addresses)
 	n.scenario(t, "Farm", func(n testnet, t *testing.T) {
